@@ -243,7 +243,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Client connections cannot be relayed from or to {{ $labels.instance }}'
-          description: 'A firewall blocks a relay port, the port is in use, or the leader runs an earlier version. Run "quorummq cluster status" to see the cause.'
+          description: 'A firewall blocks a relay port, or the port is in use. Run "quorummq cluster status" to see the cause.'
   # Only the leader of a shard exports the metrics of its queues. These rules drop the "instance" label, so that alerts persist across leader changes.
   - name: quorummq-queues
     rules:

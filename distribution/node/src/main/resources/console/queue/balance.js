@@ -22,7 +22,7 @@ function rowsOf({ initial, entered, left, held, difference }) {
 
 /** Shows where the messages of a queue have gone since its leader started. */
 export function Balance({ queue }) {
-  const empty = "The leader is still counting the stored messages, or runs an earlier version.";
+  const empty = "The leader is still counting the stored messages.";
   return html`
     <${Card} title="Where the messages went">
       <${Table} columns=${COLUMNS} rows=${queue.balance ? rowsOf(queue.balance) : []} empty=${empty} />

@@ -73,14 +73,12 @@ function failingEndpoints({ subscriptionList, totalCount, timeMillis }) {
   return [...subscriptionList.map(line), more > 0 && html`<a href=${all}>${count(more, "more failing endpoint")}</a>.`];
 }
 
-/** An older leader reports only unattended queues, or passes on the unmerged entries of another shard. */
-function troubledQueues({ expiringQueues = [], stuckQueues = [], pausedQueues = [], unattendedQueues }, deadLetters) {
+function troubledQueues({ expiringQueues, stuckQueues, pausedQueues, unattendedQueues }, deadLetters) {
   // Dead letters have an item of their own, and their queue is not expected to have a consumer.
   const unattended = unattendedQueues.filter((name) => !deadLetters?.groupList.some((one) => one.queueName === name));
-  const expiring = expiringQueues.map((entry) => entry.queueName ?? entry);
   const lines = (names, trouble) => names.map((name) => html`${queueLink(name)} ${trouble}.`);
   return [
-    ...lines(expiring, "will soon delete unconsumed messages, which have used three quarters of its retention"),
+    ...lines(expiringQueues, "will soon delete unconsumed messages, which have used three quarters of its retention"),
     ...lines(stuckQueues, "has a stuck consumer, which has not acknowledged a message for five minutes"),
     ...lines(pausedQueues, "is paused"),
     ...lines(unattended, "has messages older than five minutes and no consumer"),

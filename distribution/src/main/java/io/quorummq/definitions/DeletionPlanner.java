@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * does not have deletes nothing, and what the configuration needs is kept.
  */
 record DeletionPlanner(ImportPlan plan) {
-
     void planDeletions() {
         var subscriptions = missing(DefinitionSection.SUBSCRIPTIONS);
         var queues = missing(DefinitionSection.QUEUES);
@@ -67,10 +66,6 @@ record DeletionPlanner(ImportPlan plan) {
         if (plan.wanted().has(section)) {
             plan.present().all(section).forEach(one -> missing.put(one.name(), one));
             plan.wanted().all(section).forEach(one -> missing.remove(one.name()));
-        }
-        if (missing.values().stream().anyMatch(one -> ownerOf(one) == Usage.Owner.UNKNOWN)) {
-            throw new IllegalStateException(
-                    "nothing was imported: --delete requires that all nodes are upgraded to this version");
         }
         missing.values().removeIf(one -> ownerOf(one) != Usage.Owner.DEFINITIONS);
         return missing;

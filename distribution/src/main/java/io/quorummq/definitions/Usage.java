@@ -14,14 +14,12 @@ record Usage(long messages, Owner owner) {
         /** It is state of the broker, such as a retained message or the pattern of a wildcard subscription. */
         BROKER,
         /** It is a topic with a non-durable subscriber, which ends only when its client leaves. */
-        SUBSCRIBER,
-        /** The leader is too old to tell. */
-        UNKNOWN
+        SUBSCRIBER
     }
 
     /** Reads a row of DescribeQueues or DescribeTopics. */
     static Usage of(ResponseRow row) {
         var owner = row.is("configured") ? Owner.CONFIGURATION : Owner.DEFINITIONS;
-        return new Usage(row.number("messages"), row.members().containsKey("configured") ? owner : Owner.UNKNOWN);
+        return new Usage(row.number("messages"), owner);
     }
 }

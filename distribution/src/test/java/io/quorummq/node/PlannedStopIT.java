@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cli.ShardedCluster;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.config.Port;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.openwire.ClassicClient;
@@ -80,12 +79,6 @@ final class PlannedStopIT {
                     "QueuePlugin\"><property key=\"drain-timeout-millis\" value=\"10000\"/></broker-plugin>");
         }
         cluster.start("n1", "n2", "n3");
-        await().atMost(PATIENCE)
-                .until(() -> cluster.node(cluster.leaderOf(0))
-                        .brokers()
-                        .get(0)
-                        .level()
-                        .allows(FeatureLevel.RELAY_DRAIN));
         appender.start();
         ((Logger) LogManager.getRootLogger()).addAppender(appender);
     }

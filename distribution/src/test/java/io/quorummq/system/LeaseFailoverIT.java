@@ -7,9 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.cmqclient.ReceivedMessage;
-import io.quorummq.control.protocol.ClusterStatus;
-import io.quorummq.control.protocol.JsonCodec;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.localcluster.BrokerXmlEditor;
 import io.quorummq.localcluster.LocalCluster;
 import io.quorummq.testing.LongGroup;
@@ -61,13 +58,6 @@ final class LeaseFailoverIT {
         cluster.startAll();
         cluster.awaitHealthy(TestCluster.PATIENCE);
         cmq = cluster.cmq(cluster.nodes().get(0));
-        // MQTT's wills are stored from this level on.
-        await().atMost(TestCluster.PATIENCE).until(() -> featureLevel() >= FeatureLevel.OWNERSHIP);
-    }
-
-    private static int featureLevel() throws Exception {
-        var status = cluster.command(cluster.nodes().get(0), "cluster", "status", "--json");
-        return JsonCodec.parse(status.out(), ClusterStatus.class).levels().inForce();
     }
 
     @AfterAll

@@ -60,11 +60,6 @@ public final class MetadataParams {
         this.tenant = tenant;
     }
 
-    /** Returns whether the parameter, with or without a suffix, is a message field other than the trace context. */
-    public static boolean isField(String parameter) {
-        return FIELDS.contains(withoutSuffix(parameter));
-    }
-
     /** Returns whether the request has any of these parameters. Fails with 4000/10310 if one refers to no message. */
     static boolean arePresent(RequestParams params, Predicate<String> isSuffixOfMessage) {
         var found = false;

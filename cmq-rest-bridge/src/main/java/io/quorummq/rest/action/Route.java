@@ -91,7 +91,7 @@ public sealed interface Route {
         }
     }
 
-    /** Works like {@link QueueHolder} for a regular queue, which is on the shard of its address. Older nodes ask only the owner. */
+    /** Works like {@link QueueHolder} for a regular queue, which is on the shard of its address. */
     record NamedQueue(String name, boolean acceptsAlias) implements Holder {
         @Override
         public Optional<String> firstStop() {
@@ -100,8 +100,7 @@ public sealed interface Route {
 
         @Override
         public boolean isIn(CmqQueueService queues) {
-            return !queues.allowsQualifiedQueues()
-                    || !QueueName.isValid(name)
+            return !QueueName.isValid(name)
                     || (acceptsAlias && queues.isAlias(name))
                     || new QueueHolder(name).isIn(queues);
         }

@@ -3,7 +3,6 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.ErrorDetails;
-import io.quorummq.core.ErrorTexts;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.json.JsonValues;
 import io.quorummq.rest.request.ApiResponse;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Serializes replies as JSON, with the fields that every response has and the value types that the published SDKs
@@ -52,7 +52,7 @@ public final class JsonResponseCodec implements PeerResponseCodec {
         return code;
     }
 
-    @Override
+    /** Encodes a complete response. */
     public byte[] write(Reply reply, long requestId, long clientRequestId) {
         var code = reply.outcome().code();
         var isFromGateway = gatewayErrors && code >= API_ERRORS_FROM && code <= API_ERRORS_TO;
@@ -114,7 +114,13 @@ public final class JsonResponseCodec implements PeerResponseCodec {
         var sent = members.remove(ErrorDetails.MEMBER) instanceof Map<?, ?> details
                 ? ErrorDetails.of(text, details)
                 : Optional.<ErrorDetails>empty();
-        return new Reply(
-                sent.orElseGet(() -> ErrorTexts.parse(code, Integer.parseInt(refusal.group(2)), text)), members);
+        return new Reply(sent.orElseGet(() -> ErrorDetails.ofText(errorOf(code, refusal.group(2)), text)), members);
+    }
+
+    private static CmqError errorOf(int code, String moduleCode) {
+        return Stream.of(CmqError.values())
+                .filter(error -> error.code() == code && error.moduleCode() == Integer.parseInt(moduleCode))
+                .findFirst()
+                .orElse(CmqError.INTERNAL_ERROR);
     }
 }

@@ -11,7 +11,7 @@ import org.eclipse.jetty.util.HostPort;
 
 /**
  * Determines the endpoints that route queries return to the TCP SDK. The node that receives a query adds the other
- * nodes, because only it knows how the client connected, and because the leader may run an older version.
+ * nodes, because only it knows how the client connected.
  */
 final class RouteResolver {
     private static final String ADDRESSES = "addr";

@@ -71,11 +71,6 @@ final class ActionExecutor {
                 : new Execution(request, broker.get(), waits).begin();
     }
 
-    /** Returns whether a broker is active on this node and its cluster has reached the feature level. */
-    boolean allows(int level) {
-        return leader.broker().filter(broker -> broker.level().allows(level)).isPresent();
-    }
-
     /** Returns the error for a request that was submitted to a broker that never reported the outcome. */
     static CmqException unknownOutcome() {
         return CmqError.INTERNAL_ERROR

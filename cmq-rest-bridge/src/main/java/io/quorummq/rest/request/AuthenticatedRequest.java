@@ -43,6 +43,12 @@ public record AuthenticatedRequest(
         String host,
         Duration waited,
         boolean isFromShard) {
+    /** The version of a client's request. Release 0.5.0 also sends the versions 2 and 3, which mean the same. */
+    private static final byte FROM_CLIENT = 1;
+
+    /** The version of every request that one shard of a spread tenant sends to another. */
+    private static final byte FROM_SHARD = 4;
+
     /** Captures the scheme, and the host with its port. */
 
     /** The parameter with the offset, limit and stride of a {@link Page.Window}, in a request from a shard. */
@@ -148,7 +154,7 @@ public record AuthenticatedRequest(
     public byte[] encode() {
         var bytes = new ByteArrayOutputStream(256);
         try (var out = new DataOutputStream(bytes)) {
-            out.writeByte(isFromShard ? RequestVersion.FROM_SHARD : RequestVersion.of(action, parameters));
+            out.writeByte(isFromShard ? FROM_SHARD : FROM_CLIENT);
             out.writeLong(id);
             out.writeLong(clientRequestId);
             out.writeLong(waited.toMillis());
@@ -182,9 +188,9 @@ public record AuthenticatedRequest(
         var in = ByteBuffer.wrap(bytes);
         try {
             var version = in.get();
-            if (version < RequestVersion.FIRST || version > RequestVersion.FROM_SHARD) {
-                throw new IllegalArgumentException("unsupported request version " + version
-                        + "; this node supports versions up to " + RequestVersion.FROM_SHARD);
+            if (version < FROM_CLIENT || version > FROM_SHARD) {
+                throw new IllegalArgumentException(
+                        "unsupported request version " + version + "; this node supports versions up to " + FROM_SHARD);
             }
             var id = in.getLong();
             var clientRequestId = in.getLong();
@@ -196,7 +202,7 @@ public record AuthenticatedRequest(
                 parameters.put(text(in), text(in));
             }
             return new AuthenticatedRequest(
-                    id, clientRequestId, action, parameters, host, waited, version == RequestVersion.FROM_SHARD);
+                    id, clientRequestId, action, parameters, host, waited, version == FROM_SHARD);
         } catch (BufferUnderflowException tooShort) {
             throw new IllegalArgumentException(
                     "the forwarded request is truncated after " + bytes.length + " bytes", tooShort);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.request;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.queue.NotForwardedException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -46,11 +45,8 @@ final class ForwardedRequestHandler {
             return CompletableFuture.failedFuture(stopping());
         }
         var caller = new RemoteCaller();
-        var sendsDetails = executor.allows(FeatureLevel.ERROR_KINDS);
         CompletionStage<byte[]> performed = executor.execute(request, (work, atMost) -> longPolls.add(work, caller))
-                .thenApply(reply -> sendsDetails
-                        ? answers.writeWithDetails(reply, request.id(), request.clientRequestId())
-                        : answers.write(reply, request.id(), request.clientRequestId()));
+                .thenApply(reply -> answers.writeWithDetails(reply, request.id(), request.clientRequestId()));
         performed.whenComplete((response, failure) -> {
             inFlight.requestFinished();
             caller.end(response, ActionExecutor.unwrapped(failure));

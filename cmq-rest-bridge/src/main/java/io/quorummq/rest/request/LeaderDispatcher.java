@@ -242,13 +242,8 @@ final class LeaderDispatcher {
         }
 
         private CmqException noLeader() {
-            var mayBeTooOld = timesNotTaken > 0
-                    && RequestVersion.of(request.action(), request.parameters()) == RequestVersion.LATEST;
             return CmqError.INTERNAL_ERROR
-                    .naming(
-                            mayBeTooOld
-                                    ? "there is no leader, or its version is too old for this request, nothing was done"
-                                    : "there is no leader at the moment, nothing was done")
+                    .naming("there is no leader at the moment, nothing was done")
                     .withKind(ErrorKind.UNAVAILABLE);
         }
 

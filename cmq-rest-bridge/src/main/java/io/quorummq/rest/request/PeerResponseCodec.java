@@ -3,15 +3,9 @@ package io.quorummq.rest.request;
 
 import io.quorummq.rest.action.Reply;
 
-/**
- * Encodes and decodes the leader's responses to requests that other nodes forward. Every release can read the
- * format.
- */
+/** Encodes and decodes the leader's responses to requests that other nodes forward. */
 public interface PeerResponseCodec {
-    /** Encodes a complete response. */
-    byte[] write(Reply reply, long requestId, long clientRequestId);
-
-    /** Works like {@link #write}, and adds the details of an error, which only nodes read. */
+    /** Encodes a complete response with the details of an error, which only nodes read. */
     byte[] writeWithDetails(Reply reply, long requestId, long clientRequestId);
 
     /** Returns the result code of an encoded response. */

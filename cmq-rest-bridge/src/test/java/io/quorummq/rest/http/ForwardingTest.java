@@ -6,8 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.ErrorDetails;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.queue.NotForwardedException;
 import io.quorummq.rest.http.TwoNodeFixture.Node;
 import io.quorummq.rest.request.AuthenticatedRequest;
@@ -66,21 +64,6 @@ final class ForwardingTest {
             assertThat(remote.second.count("answered")).isEqualTo(byLeader.size());
             assertThat(local.forwarded).hasValue(0);
         }
-    }
-
-    @Test
-    void detailsOfErrorsWaitForTheirFeatureLevel() {
-        var request =
-                new AuthenticatedRequest(1, 0, "GetQueueAttributes", Map.of("queueName", "missing"), "host").encode();
-        assertThat(leader.requests.handleForwarded(0, request).join())
-                .asString()
-                .contains(ErrorDetails.MEMBER);
-
-        nodes.broker.level = needed -> needed < FeatureLevel.ERROR_KINDS;
-
-        assertThat(leader.requests.handleForwarded(0, request).join())
-                .asString()
-                .doesNotContain(ErrorDetails.MEMBER);
     }
 
     private static List<String> everyAction(Node node) {

@@ -2,7 +2,6 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.message.DeduplicationId;
@@ -48,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  * arranges otherwise.
  */
 final class InMemoryBroker implements Broker {
-    volatile FeatureLevel level = FeatureLevel.LATEST;
-
     private final InstantSource clock;
     private final Map<String, InMemoryQueue> queues = new LinkedHashMap<>();
     private final InMemoryTopics topics;
@@ -111,11 +108,6 @@ final class InMemoryBroker implements Broker {
     synchronized int waiters(String name) {
         var stored = queues.get(name);
         return stored == null ? 0 : stored.waiters.size();
-    }
-
-    @Override
-    public FeatureLevel level() {
-        return level;
     }
 
     @Override

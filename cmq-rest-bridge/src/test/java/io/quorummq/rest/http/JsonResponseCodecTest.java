@@ -96,10 +96,13 @@ final class JsonResponseCodecTest {
 
     @ParameterizedTest
     @EnumSource(value = CmqError.class, mode = EnumSource.Mode.EXCLUDE, names = "SUCCESS")
-    void detailsOfAnOlderNodeAreRecoveredFromItsText(CmqError error) {
+    void errorWithoutDetailsKeepsItsCodeAndText(CmqError error) {
         var reply = Reply.error(error.because("name", "(x)", "1 to 9"));
 
-        assertThat(answers.read(answers.write(reply, 1, 0))).isEqualTo(reply);
+        var read = answers.read(answers.write(reply, 1, 0));
+
+        assertThat(read.outcome().code()).isEqualTo(error.code());
+        assertThat(read.message()).isEqualTo(reply.message());
     }
 
     private static String written(JsonResponseCodec answers, Reply reply) {

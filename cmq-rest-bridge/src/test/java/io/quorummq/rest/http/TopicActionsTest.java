@@ -3,7 +3,6 @@ package io.quorummq.rest.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.RetryPolicy;
@@ -208,9 +207,16 @@ final class TopicActionsTest {
     @Test
     void prefixedKeyStoredAsPlainTextStaysSoUntilReplaced() {
         cmq.call("CreateTopic", "topicName", "news");
-        fixture.broker.level = needed -> needed <= FeatureLevel.TOPICS;
-        subscribe("news", "hook", HOOK, "signatureKey", "whsec_b2xk");
-        fixture.broker.level = FeatureLevel.LATEST;
+        subscribe("news", "hook", HOOK);
+        var topics = fixture.broker.topics();
+        var stored = topics.subscriptions(topics.topics().get(0)).get(0);
+        var plainText = new SubscriptionTarget.HttpTarget(
+                URI.create(HOOK),
+                RetryPolicy.BACKOFF_RETRY,
+                ContentFormat.JSON,
+                Optional.empty(),
+                Optional.of(new SignatureKey("whsec_b2xk", false)));
+        topics.update(stored, plainText, stored.filter());
 
         set("hook", "ordered", "1");
         set("hook", "signatureKey", "whsec_b2xk");
@@ -224,29 +230,16 @@ final class TopicActionsTest {
     }
 
     @Test
-    void onlySubscriptionsCreatedAfterUpgradeIncludeMetadataByDefault() {
+    void subscriptionIncludesMetadataUnlessItOptsOut() {
         cmq.call("CreateTopic", "topicName", "news");
-        fixture.broker.level = needed -> needed <= FeatureLevel.TOPICS;
-        subscribe("news", "old", HOOK);
-        assertThat(cmq.call(
-                        "SetSubscriptionAttributes",
-                        "topicName",
-                        "news",
-                        "subscriptionName",
-                        "old",
-                        "includeMetadata",
-                        "1"))
-                .containsEntry("code", 4000L);
-        fixture.broker.level = FeatureLevel.LATEST;
         subscribe("news", "new", HOOK);
         subscribe("news", "plain", HOOK, "includeMetadata", "0");
-        set("old", "ordered", "1");
+        set("plain", "ordered", "1");
 
-        assertThat(attributes("old")).containsEntry("includeMetadata", 0L);
         assertThat(attributes("new")).containsEntry("includeMetadata", 1L);
         assertThat(attributes("plain")).containsEntry("includeMetadata", 0L);
-        set("old", "includeMetadata", "1");
-        assertThat(attributes("old")).containsEntry("includeMetadata", 1L);
+        set("plain", "includeMetadata", "1");
+        assertThat(attributes("plain")).containsEntry("includeMetadata", 1L);
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pins the encoding of forwarded requests, because nodes of different releases exchange them. */
 final class AuthenticatedRequestTest {
@@ -40,38 +40,12 @@ final class AuthenticatedRequestTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"tenant, acme, 2", "tenant, '', 1", "transaction, 1, 2", "transaction, True, 2", "transaction, FALSE, 1"
-    })
-    void parametersUnknownToFirstReleaseUseVersionThatItRejects(String name, String value, byte version) {
-        var request = new AuthenticatedRequest(1, 0, "SendMessage", Map.of(name, value), "host");
+    @ValueSource(bytes = {1, 2, 3})
+    void acceptsEveryVersionThatThePreviousReleaseSends(byte version) {
+        var request = new AuthenticatedRequest(1, 0, "SendMessage", Map.of("tenant", "acme"), "host");
+        var encoded = request.encode();
+        encoded[0] = version;
 
-        assertThat(request.encode()).startsWith(version);
-        assertThat(AuthenticatedRequest.decode(request.encode())).isEqualTo(request);
-    }
-
-    @ParameterizedTest
-    @CsvSource(textBlock = """
-            SendMessage,         correlationId,     4711,   3
-            SendMessage,         correlationId,     '',     1
-            BatchSendMessage,    msgBodyEncoding.2, base64, 3
-            SendMessage,         traceparent,       00-1,   1
-            BatchSendMessage,    tracestate.1,      a=b,    1
-            receivemessage,      visibilityTimeout, 30,     3
-            BatchReceiveMessage, visibilityTimeout, 30,     3
-            CreateQueue,         visibilityTimeout, 30,     1
-            PublishMessage,      deduplicationId,   a,      3
-            SendMessage,         deduplicationId,   a,      1
-            CreateQueue,         orderedGroups,     1,      3
-            CreateQueue,         orderedGroups,     0,      1
-            SetQueueAttributes,  ackTimeoutSeconds, 30,     3
-            ListQueue,           allNames,          true,   3
-            ListSubscriptionByTopic, afterKey,      '',     3
-            Subscribe,           includeMetadata,   1,      3
-            """)
-    void parametersThatOlderLeadersWouldIgnoreUseVersion3(String action, String name, String value, byte version) {
-        var request = new AuthenticatedRequest(1, 0, action, Map.of(name, value), "host");
-
-        assertThat(request.encode()).startsWith(version);
-        assertThat(AuthenticatedRequest.decode(request.encode())).isEqualTo(request);
+        assertThat(AuthenticatedRequest.decode(encoded)).isEqualTo(request);
     }
 }

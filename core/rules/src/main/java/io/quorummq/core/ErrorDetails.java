@@ -35,7 +35,12 @@ public record ErrorDetails(CmqError error, ErrorKind kind, String text, String p
                         Objects.toString(members.get("rule"), "")));
     }
 
-    /** Returns what a node sends beside the text, from {@link FeatureLevel#ERROR_KINDS}. */
+    /** Returns the details of an error of which only the text is known. */
+    public static ErrorDetails ofText(CmqError error, String text) {
+        return new ErrorDetails(error, ErrorKind.OTHER, text, "", text, "");
+    }
+
+    /** Returns what a node sends beside the text. */
     public Map<String, String> members() {
         return Map.of(
                 "error", error.name(), "kind", kind.name(), "parameter", parameter, "finding", finding, "rule", rule);

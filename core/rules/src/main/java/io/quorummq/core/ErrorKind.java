@@ -22,11 +22,9 @@ public enum ErrorKind {
     /** The tenant cannot be deleted, because it has credentials, queues, topics or messages. */
     TENANT_IN_USE,
     /** A range of the tenant's names can move only after the tenant has been spread. */
-    TENANT_NOT_SPREAD,
-    /** The called node does not have the peer service. */
-    UNKNOWN_SERVICE;
+    TENANT_NOT_SPREAD;
 
-    /** Returns the kind with this name, or {@link #OTHER} for one that a later version has added. */
+    /** Returns the kind with this name, or {@link #OTHER} for one that this version does not have. */
     public static ErrorKind named(String name) {
         return Stream.of(values())
                 .filter(kind -> kind.name().equals(name))

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Knows where the running nodes of the cluster serve CMQ's TCP protocol. Each node exchanges its endpoint with the
  * others when it starts and then periodically, so a route query never waits for another node. A node that does not
- * respond, or whose version lacks this service, is left out.
+ * respond is left out.
  */
 final class CmqEndpointDirectory implements PeerService, ClusterRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(CmqEndpointDirectory.class);

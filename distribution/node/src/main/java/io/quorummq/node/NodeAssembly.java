@@ -42,7 +42,6 @@ import io.quorummq.control.placement.tenant.TenantPlacement;
 import io.quorummq.control.placement.tenant.UsageExchange;
 import io.quorummq.control.recovery.LogShipper;
 import io.quorummq.control.recovery.RestorePause;
-import io.quorummq.control.recovery.ShardHistory;
 import io.quorummq.control.recovery.ShardRecoveryHandler;
 import io.quorummq.control.routing.ClientRouter;
 import io.quorummq.control.routing.GatewayMeters;
@@ -133,7 +132,7 @@ final class NodeAssembly {
         var first = shards.metadata();
         management = ShardManagement.of(node, shared, replicas);
         joins = new JoinCoordinator(cluster, first, peers);
-        tenants = new TenantPlacement(shards, layout, metadata.level(), metadata.credentials(), node.scheduler());
+        tenants = new TenantPlacement(shards, layout, metadata.credentials(), node.scheduler());
         cmq = new CmqService(node, rest, metadata, first, tenants, metrics.registry());
         admin = new AdminService(node, metadata, first, cmq.requests(), health, metrics);
         tls = tlsMonitor();
@@ -149,12 +148,7 @@ final class NodeAssembly {
                 () -> scheduledBackups().age(),
                 () -> services().warnings());
         shipper = new LogShipper(
-                shards,
-                layout,
-                metadata.level(),
-                peers,
-                node.scheduler(),
-                node.settings().retainedLogBytes());
+                shards, layout, peers, node.scheduler(), node.settings().retainedLogBytes());
         site = new PrimarySite(
                 node.home(),
                 node.address(),
@@ -207,7 +201,7 @@ final class NodeAssembly {
                 NodeService.closing(shared.pusher()::close),
                 node,
                 site,
-                new NodeLogins(node, metadata.applied()::effective, metadata.credentials(), metadata.level()));
+                new NodeLogins(node, metadata.applied()::effective, metadata.credentials()));
     }
 
     /** Lists the services with which the node joins its cluster and opens its replicas. Their order matters. */
@@ -242,7 +236,7 @@ final class NodeAssembly {
         return List.of(
                 joins,
                 new ClusterCommandHandler(
-                        self, first, joins, new NodeChanges(layout, level, placement, node.scheduler()), peers),
+                        self, first, joins, new NodeChanges(layout, placement, node.scheduler()), peers),
                 new ClusterConfigUpdater(node.home().cluster(), node.cluster(), first),
                 certificateRenewal(),
                 levels,
@@ -251,7 +245,7 @@ final class NodeAssembly {
                 layout,
                 management.propagation(),
                 credentialCommands(),
-                new LoginMoveCheck(shards, layout, level),
+                new LoginMoveCheck(shards, layout),
                 new CredentialMonitor(metadata.credentials(), shards),
                 new KeyMigration(metadata.credentials(), level, shards, node.random()),
                 new AccessMigration(self, metadata.credentials(), level, shards, peers),
@@ -259,7 +253,7 @@ final class NodeAssembly {
                 balancer,
                 management.firstElection(),
                 placement,
-                new PlacementCommandHandler(first, layout, level, placement, management.autoSplits()::status),
+                new PlacementCommandHandler(first, layout, placement, management.autoSplits()::status),
                 new MoveExecutor(self, shards, layout, peers),
                 nodeReporter(),
                 shardCommands(),
@@ -275,14 +269,12 @@ final class NodeAssembly {
                         node.data(),
                         shards,
                         layout,
-                        levels,
                         management.propagation(),
                         peers,
                         node.scheduler()),
                 new RestorePause(shards, layout, node.scheduler()),
-                new ShardHistory(shards, level),
-                new OutboxCommandHandler(shards, layout, level),
-                new RemoteConsumerService(self, shards, layout, level));
+                new OutboxCommandHandler(shards, layout),
+                new RemoteConsumerService(self, shards, layout));
     }
 
     private List<NodeService> monitoring() {
@@ -298,7 +290,7 @@ final class NodeAssembly {
                 tls,
                 new CertificateExpiryMonitor(node.self(), node.tls(), node.wall()),
                 clockSkew,
-                new PluginService(node, node.plugins().all(), metadata.level(), metrics.registry()),
+                new PluginService(node, node.plugins().all(), metrics.registry()),
                 new ShardMeters(metrics.registry()),
                 new ThirdCopyMonitor(shards),
                 new GatewayMeters(ports.gateway(), ports.router()),
@@ -313,7 +305,7 @@ final class NodeAssembly {
                 scheduledBackups,
                 cmq,
                 new PeriodicTaskRunner(() -> services().periodicTasks(), System::nanoTime),
-                new RelayDrain(node.self(), shared.ports().gateway(), shards, metadata.level()),
+                new RelayDrain(node.self(), shared.ports().gateway(), shards),
                 serving);
     }
 
@@ -354,7 +346,7 @@ final class NodeAssembly {
                 metadata,
                 ClientPorts.of(node, metadata),
                 splits,
-                new PeerShardTransport(shards, metadata.layout(), metadata.level(), peers),
+                new PeerShardTransport(shards, metadata.layout(), peers),
                 pusher,
                 disk,
                 new OldNodeCheck(node.cluster().others(), peers, metadata.level()::current, HaltHandler.process()),
@@ -389,7 +381,6 @@ final class NodeAssembly {
                 applied.revisions(),
                 new ArtemisNodeSettings(node.self(), applied, metadata.initializer()),
                 metadata.layout(),
-                metadata.level(),
                 shards,
                 node.peers(),
                 node.wall(),
@@ -410,7 +401,7 @@ final class NodeAssembly {
         return new CredentialCommandHandler(
                 metadata.credentials(),
                 metadata.level(),
-                new LoginMoveCheck(shards, metadata.layout(), metadata.level()),
+                new LoginMoveCheck(shards, metadata.layout()),
                 management.propagation());
     }
 
@@ -431,7 +422,6 @@ final class NodeAssembly {
         return new ShardCommandHandler(
                 shards,
                 metadata.layout(),
-                metadata.level(),
                 management.newShardCheck(),
                 management.placement(),
                 management.propagation(),

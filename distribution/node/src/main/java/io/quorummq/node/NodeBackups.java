@@ -64,7 +64,7 @@ final class NodeBackups implements BackupWriter, NodeService {
         var cluster = node.cluster().clusterId();
         settings = BackupSettings.of(node.configuration().pluginSettings(new BackupPlugin()));
 
-        var peers = new BackupPeers(self, shards.metadata()::members, metadata.level(), node.peers());
+        var peers = new BackupPeers(self, shards.metadata()::members, node.peers());
         scheduler = settings.directory().isPresent()
                 ? Optional.of(new BackupScheduler(self, cluster, settings, this, peers::ask, node.wall()))
                 : Optional.empty();
@@ -91,7 +91,7 @@ final class NodeBackups implements BackupWriter, NodeService {
             BackgroundTasks.after(timer, Duration.ZERO, enabled::check);
             BackgroundTasks.every(timer, period, enabled::check);
         });
-        archiver.ifPresent(enabled -> enabled.start(metadata.level()));
+        archiver.ifPresent(LogArchiver::start);
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.config.UserImport;
 import io.quorummq.control.metadata.ClusterCredentials;
-import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
@@ -39,11 +38,7 @@ final class NodeLogins implements NodeService {
      * @param current supplies the configuration with the security settings that are in effect
      * @throws ConfigurationException if the configuration is invalid, or a module cannot be loaded
      */
-    NodeLogins(
-            NodeResources node,
-            Supplier<BrokerConfiguration> current,
-            ClusterCredentials credentials,
-            ReplicatedFeatureLevel level) {
+    NodeLogins(NodeResources node, Supplier<BrokerConfiguration> current, ClusterCredentials credentials) {
         var configuration = node.configuration();
         var settings = settingsOf(configuration);
         if (!settings.isEnabled()) {
@@ -57,7 +52,6 @@ final class NodeLogins implements NodeService {
                 new JaasDirectory(domains, settings.timeout(), node.wall()),
                 () -> new ConfiguredRoles(JaasDirectory.rolesIn(current.get()).names(), hasSecurityPlugin),
                 credentials,
-                level,
                 node.wall(),
                 node.random(),
                 counters);

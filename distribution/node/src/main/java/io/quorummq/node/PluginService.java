@@ -13,7 +13,6 @@ import io.quorummq.control.protocol.PluginListing.PluginEntry;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.CommandHandler;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.plugin.LoadedPlugin;
 import io.quorummq.core.plugin.PluginStatistics;
@@ -37,15 +36,13 @@ final class PluginService implements NodeService {
 
     private final NodeResources node;
     private final List<LoadedPlugin> plugins;
-    private final FeatureLevel level;
     private final MeterRegistry registry;
     private final LogLimiter comparisons = new LogLimiter(COMPARISON_PERIOD, System::nanoTime);
     private volatile List<String> differingNodes = List.of();
 
-    PluginService(NodeResources node, List<LoadedPlugin> plugins, FeatureLevel level, MeterRegistry registry) {
+    PluginService(NodeResources node, List<LoadedPlugin> plugins, MeterRegistry registry) {
         this.node = node;
         this.plugins = plugins;
-        this.level = level;
         this.registry = registry;
     }
 
@@ -94,12 +91,6 @@ final class PluginService implements NodeService {
     }
 
     private CompletableFuture<NodePlugins> ask(String label, NodeAddress address) {
-        if (!level.allows(FeatureLevel.PLUGINS)) {
-            return CompletableFuture.completedFuture(new NodePlugins(
-                    label,
-                    List.of(),
-                    "not asked, because the cluster has not reached feature level " + FeatureLevel.PLUGINS));
-        }
         return Call.of(AdminCommands.PLUGINS, new StatusRequest(true))
                 .withTimeout(ANSWER_MAX)
                 .sendTo(node.peers(), address)

@@ -61,8 +61,7 @@ record ShardManagement(
                 settings.healAfter(), settings.copyDiskPercentMax(), settings.copyBytesPerSecond());
         var placement = new PlacementCoordinator(
                 node.self(), first, layout, propagation, peers, limits, UUID::randomUUID, System::nanoTime);
-        var splitCommands = new SplitCommandHandler(
-                shards, layout, shared.metadata().level(), newShardCheck, placement, propagation, peers);
+        var splitCommands = new SplitCommandHandler(shards, layout, newShardCheck, placement, propagation, peers);
         var properties = node.configuration().pluginSettings(new QueuePlugin());
         var autoSplits = new AutoSplitCoordinator(
                 shards,

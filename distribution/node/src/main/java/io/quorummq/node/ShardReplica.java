@@ -21,7 +21,6 @@ import io.quorummq.control.shard.ShardCommands;
 import io.quorummq.control.shard.ShardEngine;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.control.split.Splits;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.node.monitoring.DiskSpaceMonitor;
 import io.quorummq.node.monitoring.LeaderHeapCheck;
 import io.quorummq.node.monitoring.PeerLivenessLog;
@@ -93,10 +92,9 @@ final class ShardReplica implements ManagedReplica {
                 },
                 () -> isHolder(number, cluster.self()),
                 shared.handlers(),
-                node.peers().withCallStreams(() -> shared.metadata().level().allows(FeatureLevel.CALL_STREAMS)),
+                node.peers(),
                 node.scheduler());
 
-        shard.services().useLevel(shared.metadata().level());
         liveness = new PeerLivenessLog(number, shard::lags);
     }
 
@@ -162,7 +160,7 @@ final class ShardReplica implements ManagedReplica {
     private ActiveBroker broker(LeaderFiles files) throws Exception {
         shared.oldNodes().requireNoOldNodes();
         heap.check(files);
-        WriteGapRecorder.recordNewLeader(files, shard, shared.metadata().level());
+        WriteGapRecorder.recordNewLeader(files, shard);
         shared.ports().router().update(); // Makes the gateway open its ports, if it has not yet.
         shared.ports().acceptors().requireUsable();
         if (shard.number() == 0) {
@@ -179,9 +177,7 @@ final class ShardReplica implements ManagedReplica {
                                 files,
                                 shard.id().groupId(),
                                 node.home().data(),
-                                new ShardHistory(
-                                                shared.shards(),
-                                                shared.metadata().level())
+                                new ShardHistory(shared.shards())
                                         .firstStorageId(
                                                 files, shard, node.wall().instant()))
                         .fullWhile(
@@ -194,8 +190,7 @@ final class ShardReplica implements ManagedReplica {
         broker.use(node.plugins().all());
         broker.serveBehind(shared.ports().gateway(), shard.number());
         shared.transport().connect(broker, shard.number(), files);
-        broker.lastLoss(
-                ShardHistory.lastLoss(files, shard.cluster(), shared.metadata().level()));
+        broker.lastLoss(ShardHistory.lastLoss(files, shard.cluster()));
         broker.currentTenants(TenantCreationTimes.expectedOn(shard.number(), files, shared.shards()));
         RestorePause.apply(shard.number(), files, broker);
         broker.pushTo(shared.pusher().withClock(shard.queueClock()));

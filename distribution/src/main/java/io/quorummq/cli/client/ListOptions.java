@@ -72,7 +72,7 @@ public final class ListOptions {
         return commands.run(spec, (client, out) -> {
             var printer = new Printer(
                     report, commands.terminal(), out, spec.commandLine().getErr());
-            Supplier<PagedListAction.ListResult> list = () -> report.read(client, parameters, limit);
+            Supplier<PagedListAction.ListResult> list = () -> report.listing().first(limit, client, parameters);
             if (isWatched || times > 0) {
                 printer.watch(list);
             } else {
@@ -100,7 +100,7 @@ public final class ListOptions {
                 terminal.await(COUNT_PAUSE);
                 listed = list.get();
             }
-            if (isJson || isTable || terminal.isPresent() || report.names() == null) {
+            if (isJson || isTable || terminal.isPresent() || !report.printsOnlyNamesToScripts()) {
                 print(listed, listed.rows(), false);
             } else {
                 // Print only queues: a script that clears or deletes each name could not tell subscriptions apart from

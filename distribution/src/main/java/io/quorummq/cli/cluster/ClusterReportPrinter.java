@@ -78,7 +78,7 @@ final class ClusterReportPrinter {
         if (levels.highestCommonLevel() > inForce) {
             return "too late, every node is upgraded and new formats are about to be written";
         }
-        if (inForce == ClusterFeatureLevels.FIRST_LEVEL || !levels.heldBackBy().isEmpty()) {
+        if (!levels.heldBackBy().isEmpty()) {
             return "still possible to a version of level " + inForce + ", until the last node is upgraded";
         }
         return "not possible to a version below level " + inForce + ", which cannot read what is written now";

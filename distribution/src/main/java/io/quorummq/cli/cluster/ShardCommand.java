@@ -240,7 +240,7 @@ public final class ShardCommand implements Runnable {
             @Option(
                             names = "--yes",
                             description =
-                                    "Split even if that separates MQTT clients from their sessions, an operator from the queues of another tenant, or below feature level 5 any consumer from its queues")
+                                    "Split even if that separates MQTT clients from their sessions, or an operator from the queues of another tenant")
                     boolean isConfirmed,
             @Option(names = "--dry-run", description = "Check that the split is possible, and change nothing")
                     boolean isDryRun)

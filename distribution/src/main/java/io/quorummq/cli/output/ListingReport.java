@@ -6,27 +6,15 @@ import static io.quorummq.cli.output.TableColumn.count;
 import static io.quorummq.cli.output.TableColumn.rate;
 import static io.quorummq.cli.output.TableColumn.text;
 
-import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.PagedListAction;
 import io.quorummq.cmqclient.ResponseRow;
-import io.quorummq.core.CmqError;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Defines how a CLI command fetches a listing from a node, such as its queues, and shows it as a table.
- *
- * @param names the fallback listing for older nodes, which provides only the first column; null if there is none
- */
-public record ListingReport(
-        PagedListAction listing, @Nullable PagedListAction names, List<TableColumn> columns) {
+/** Defines how a CLI command fetches a listing from a node, such as its queues, and shows it as a table. */
+public record ListingReport(PagedListAction listing, List<TableColumn> columns) {
     public static final ListingReport QUEUES = new ListingReport(
             PagedListAction.QUEUES,
-            PagedListAction.CMQ_QUEUES,
             List.of(
                     text("QUEUE", "queueName"),
                     text("KIND", "kind"),
@@ -44,7 +32,6 @@ public record ListingReport(
                     TableColumn.unlessZero("COUNTING", "counting")));
     public static final ListingReport TOPICS = new ListingReport(
             PagedListAction.TOPICS,
-            PagedListAction.CMQ_TOPICS,
             List.of(
                     text("TOPIC", "topicName"),
                     count("SUBSCRIPTIONS", "subscriptions"),
@@ -56,7 +43,6 @@ public record ListingReport(
                     TableColumn.unlessZero("COUNTING", "counting")));
     public static final ListingReport TENANTS = new ListingReport(
             PagedListAction.TENANTS,
-            null,
             List.of(
                     text("TENANT", "tenantName"),
                     TableColumn.optional("SHARD", "shard"),
@@ -70,7 +56,6 @@ public record ListingReport(
 
     public static final ListingReport CONSUMERS = new ListingReport(
             PagedListAction.CONSUMERS,
-            null,
             List.of(
                     text("USER", "user"),
                     text("PROTOCOL", "protocol"),
@@ -85,7 +70,6 @@ public record ListingReport(
                     text("ID", "consumerId")));
     public static final ListingReport CONNECTIONS = new ListingReport(
             PagedListAction.CONNECTIONS,
-            null,
             List.of(
                     text("USER", "user"),
                     text("PROTOCOL", "protocol"),
@@ -97,7 +81,6 @@ public record ListingReport(
                     text("ID", "connectionId")));
     public static final ListingReport DEAD_LETTERS = new ListingReport(
             PagedListAction.DEAD_LETTERS,
-            null,
             List.of(
                     text("QUEUE", "queueName"),
                     text("SOURCE", "sourceQueue"),
@@ -107,7 +90,6 @@ public record ListingReport(
                     text("REASON", "reason")));
     public static final ListingReport MOVES = new ListingReport(
             PagedListAction.MOVES,
-            null,
             List.of(
                     text("MOVE", "moveId"),
                     text("KIND", "kind"),
@@ -120,15 +102,9 @@ public record ListingReport(
                     text("USER", "user"),
                     text("PROBLEM", "problem")));
 
-    public PagedListAction.ListResult read(CmqClient client, Map<String, String> parameters, int limit) {
-        try {
-            return listing.first(limit, client, parameters);
-        } catch (CompletionException e) {
-            if (names == null || !CmqErrorResponseException.is(e, CmqError.UNKNOWN_ACTION)) {
-                throw e;
-            }
-            return names.first(limit, client, parameters);
-        }
+    /** Returns whether output that is not for a terminal has one name per line, unless a table is requested. */
+    public boolean printsOnlyNamesToScripts() {
+        return listing == PagedListAction.QUEUES || listing == PagedListAction.TOPICS;
     }
 
     /** Returns the member that identifies a row. */

@@ -153,10 +153,7 @@ record NamedQueueClient(CmqClient client, String name) {
             try {
                 return ofOperators.get();
             } catch (CompletionException second) {
-                throw CmqErrorResponseException.is(second, CmqError.UNKNOWN_ACTION)
-                                || (isTaken && CmqErrorResponseException.is(second, CmqError.QUEUE_NOT_FOUND))
-                        ? first
-                        : second;
+                throw isTaken && CmqErrorResponseException.is(second, CmqError.QUEUE_NOT_FOUND) ? first : second;
             }
         }
     }

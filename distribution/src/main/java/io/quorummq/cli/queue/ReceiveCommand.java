@@ -2,7 +2,6 @@
 package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.CmqCommandSupport;
-import io.quorummq.cli.client.NodeVersionCheck;
 import io.quorummq.cli.option.Units;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.CmqClient;
@@ -112,7 +111,6 @@ public final class ReceiveCommand implements Callable<Integer> {
         if (visibilitySeconds != null) {
             parameters.put("visibilityTimeout", visibilitySeconds.toString());
         }
-        new NodeVersionCheck(client).requireSupportFor(parameters.keySet());
         parameters.put("queueName", queue);
         if (follows) {
             follow(client, parameters, out);

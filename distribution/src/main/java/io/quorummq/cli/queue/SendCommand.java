@@ -3,7 +3,6 @@ package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.MessageOptions;
-import io.quorummq.cli.client.NodeVersionCheck;
 import io.quorummq.cli.option.StdinBodyReader;
 import io.quorummq.cli.option.Units;
 import java.io.IOException;
@@ -69,7 +68,6 @@ public final class SendCommand implements Callable<Integer> {
         var fields = message.parameters(spec.commandLine());
         var content = readBody();
         return commands.run(spec, (client, out) -> {
-            new NodeVersionCheck(client).requireSupportFor(fields.keySet());
             out.println(new NamedQueueClient(client, queue).send(content, Duration.ofSeconds(delaySeconds), fields));
         });
     }

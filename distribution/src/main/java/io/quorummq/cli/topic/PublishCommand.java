@@ -3,7 +3,6 @@ package io.quorummq.cli.topic;
 
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.MessageOptions;
-import io.quorummq.cli.client.NodeVersionCheck;
 import io.quorummq.cli.option.StdinBodyReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -89,7 +88,6 @@ public final class PublishCommand implements Callable<Integer> {
             parameters.put("msgBody." + (i + 1), contents.get(i));
         }
         return commands.run(spec, (client, out) -> {
-            new NodeVersionCheck(client).requireSupportFor(fields.keySet());
             client.callAndWait("BatchPublishMessage", parameters)
                     .rows("msgList")
                     .forEach(published -> out.println(published.text("msgId")));

@@ -58,25 +58,6 @@ class CmqCommandSupportTest {
     private Path directory = Path.of("");
 
     @Test
-    void queueListPrintsAllPagesFromOlderNode() {
-        try (var server = new FakeCmqServer(call -> !"ListQueue".equals(call.get("Action"))
-                ? "{\"code\":4000,\"message\":\"(10430)no such action\"}"
-                : OK + ",\"totalCount\":51,\"queueList\":["
-                        + ("0".equals(call.get("offset"))
-                                ? fifty()
-                                : "{\"queueId\":\"queue-z\",\"queueName\":\"last\"}")
-                        + "]}")) {
-            int code = run(server, ENVIRONMENT, "", "queue", "list", "o");
-
-            assertThat(code).isZero();
-            assertThat(out.toString().lines()).hasSize(51).endsWith("last");
-            assertThat(server.calls())
-                    .extracting(call -> call.get("searchWord"))
-                    .containsOnly("o");
-        }
-    }
-
-    @Test
     void queueListWithJsonPrintsOneArray() {
         try (var server = FakeCmqServer.answering(
                 OK + ",\"totalCount\":1,\"queueList\":[{\"queueId\":\"queue-1\",\"queueName\":\"a\"}]}")) {
@@ -461,26 +442,6 @@ class CmqCommandSupportTest {
     void invalidMessageOptionIsRejectedBeforeAnyCall(String words, String problem) {
         assertThat(run("http://127.0.0.1:1", ENVIRONMENT, "", words.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(problem);
-    }
-
-    @Test
-    void optionsThatAnOlderNodeWouldIgnoreAreRejected() {
-        try (var server = new FakeCmqServer(call -> "ExtendLease".equals(call.get("Action"))
-                ? "{\"code\":4000,\"message\":\"(10430)action name is not existed\"}"
-                : OK + ",\"msgId\":\"9\"}")) {
-            assertThat(run(server, ENVIRONMENT, "", "send", "q", "a", "--group", "g"))
-                    .isEqualTo(1);
-            assertThat(run(server, ENVIRONMENT, "bytes", "send", "q", "--binary", "-"))
-                    .isEqualTo(1);
-            assertThat(run(server, ENVIRONMENT, "", "receive", "q", "--visibility-timeout", "5"))
-                    .isEqualTo(1);
-            assertThat(run(server, ENVIRONMENT, "", "send", "q", "plain")).isZero();
-
-            assertThat(err.toString()).contains("older than this command and may ignore groupId");
-            assertThat(server.calls())
-                    .extracting(call -> call.get("Action"))
-                    .containsExactly("ExtendLease", "ExtendLease", "ExtendLease", "SendMessage");
-        }
     }
 
     @Test

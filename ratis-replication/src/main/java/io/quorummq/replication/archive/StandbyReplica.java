@@ -281,7 +281,7 @@ public final class StandbyReplica implements Closeable {
     /**
      * Returns the applied entries that another standby node lacks. The union of two consistent states is consistent.
      *
-     * @param lastWrites that node's {@link #lastWrites}, or none if it runs release 0.4.0
+     * @param lastWrites that node's {@link #lastWrites}
      * @throws IOException if that node is too far behind, or has followed another history of the primary
      */
     public LogBatch entriesAfter(List<Long> other, List<Long> lastWrites) throws IOException {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.Storage;
@@ -29,7 +28,6 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedPagingStore.class);
 
     private final LeaderFiles files;
-    private final FeatureLevel level;
     private final PageWriteCompletions answers;
     private final PageWriteBacklog backlog;
     private final PageCommitTracker commits = new PageCommitTracker(getExecutor());
@@ -49,7 +47,6 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
             ArtemisExecutor executor) {
         super(engine, factory, address, settings, directory, executor, true);
         this.files = files;
-        this.level = engine.level();
         this.answers = answers;
         this.backlog = factory.backlog();
     }
@@ -114,10 +111,7 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
     /** Internal queues and queues with message replay rely on their page numbers, which a release restarts. */
     private boolean mayRelease() {
         var hasDirectory = isStarted() && !isDestroyed() && getFolder() != null;
-        return hasDirectory
-                && level.allows(FeatureLevel.DRAINED_PAGES)
-                && !hasKeeper()
-                && InternalQueues.of(getAddress()).isEmpty();
+        return hasDirectory && !hasKeeper() && InternalQueues.of(getAddress()).isEmpty();
     }
 
     /** An address that always pages must be loaded by the next leader even if it has no messages. */

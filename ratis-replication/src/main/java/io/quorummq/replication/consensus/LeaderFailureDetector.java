@@ -162,7 +162,7 @@ final class LeaderFailureDetector implements PeerService {
         synchronized (this) {
             leaderless = follower;
             if (ended != call || leaderless == null || failure instanceof PeerRejectedException) {
-                return; // The leader has changed, or it does not support this service.
+                return; // The leader has changed, or it has rejected the call.
             }
             call = null;
             if (!(failure instanceof NotSentException)) {

@@ -16,7 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -134,22 +133,12 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
         return headers;
     }
 
-    /** Returns a view of this client whose brief calls share a stream whenever all nodes support that. */
-    public PeerClient withCallStreams(BooleanSupplier isSupported) {
-        return new PeerClient() {
-            @Override
-            public CompletableFuture<byte[]> call(NodeAddress node, String service, byte[] request, Duration limit) {
-                return GrpcPeerClient.this.call(node, service, request, limit);
-            }
-
-            @Override
-            public CompletableFuture<byte[]> callBriefly(
-                    NodeAddress node, String service, byte[] request, Duration limit) {
-                var stream = isSupported.getAsBoolean() ? stream(new Target(node, service)) : null;
-                var answer = stream == null ? Optional.<CompletableFuture<byte[]>>empty() : stream.call(request);
-                return answer.orElseGet(() -> call(node, service, request, limit));
-            }
-        };
+    /** Shares one stream among the calls to a service. */
+    @Override
+    public CompletableFuture<byte[]> callBriefly(NodeAddress node, String service, byte[] request, Duration limit) {
+        return Optional.ofNullable(stream(new Target(node, service)))
+                .flatMap(stream -> stream.call(request))
+                .orElseGet(() -> call(node, service, request, limit));
     }
 
     /** Returns the stream to a service, opening it if necessary, or null if there is no channel to its node yet. */

@@ -2,8 +2,6 @@
 package io.quorummq.replication.peer;
 
 import io.quorummq.core.ErrorKind;
-import io.quorummq.core.ErrorTexts;
-import io.quorummq.core.FeatureLevel;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,12 +59,10 @@ final class PeerProtocol {
         return reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX);
     }
 
-    static Metadata refusal(ErrorKind kind, String reason, FeatureLevel level) {
+    static Metadata refusal(ErrorKind kind, String reason) {
         var trailers = new Metadata();
         trailers.put(REFUSAL, shortened(reason).getBytes(StandardCharsets.UTF_8));
-        if (level.allows(FeatureLevel.ERROR_KINDS)) {
-            trailers.put(KIND, kind.name());
-        }
+        trailers.put(KIND, kind.name());
         return trailers;
     }
 
@@ -78,8 +74,7 @@ final class PeerProtocol {
         var bytes = trailers.get(REFUSAL);
         var reason = bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
         var kind = trailers.get(KIND);
-        return new PeerRejectedException(
-                kind == null ? ErrorTexts.kindOfRejection(reason) : ErrorKind.named(kind), reason);
+        return new PeerRejectedException(kind == null ? ErrorKind.OTHER : ErrorKind.named(kind), reason);
     }
 
     /**

@@ -2,7 +2,6 @@
 package io.quorummq.replication.peer;
 
 import io.quorummq.core.ErrorKind;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import java.util.Map;
@@ -33,7 +32,6 @@ public final class PeerServiceRegistry {
     private final Executor briefCalls;
     private final Map<String, PeerService> services = new ConcurrentHashMap<>();
     private final AtomicInteger calls = new AtomicInteger();
-    private volatile FeatureLevel level = needed -> false;
 
     /**
      * Creates an empty registry.
@@ -49,11 +47,6 @@ public final class PeerServiceRegistry {
         this.cluster = cluster;
         this.executor = executor;
         this.briefCalls = briefCalls;
-    }
-
-    /** Sets the cluster's feature level, without which rejections are sent as in the first release. */
-    public void useLevel(FeatureLevel ofCluster) {
-        level = ofCluster;
     }
 
     /** Registers a service, which can be called from now on. */
@@ -137,8 +130,7 @@ public final class PeerServiceRegistry {
         }
         var service = name == null ? null : services.get(name);
         if (service == null) {
-            return CompletableFuture.failedFuture(
-                    new PeerRejectedException(ErrorKind.UNKNOWN_SERVICE, "this node has no service '" + name + "'"));
+            return CompletableFuture.failedFuture(new PeerRejectedException("this node has no service '" + name + "'"));
         }
         try {
             return service.call(request);
@@ -239,8 +231,7 @@ public final class PeerServiceRegistry {
         }
 
         private void refuse(ErrorKind kind, String reason) {
-            call.close(
-                    Status.FAILED_PRECONDITION.withDescription("refused"), PeerProtocol.refusal(kind, reason, level));
+            call.close(Status.FAILED_PRECONDITION.withDescription("refused"), PeerProtocol.refusal(kind, reason));
         }
 
         @Override

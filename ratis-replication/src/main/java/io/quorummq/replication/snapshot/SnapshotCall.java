@@ -34,7 +34,7 @@ enum SnapshotCall {
     END(5),
     /** Takes an index, after which the source is asked to retain its log. */
     HOLD(6),
-    /** Takes no arguments. The response holds a {@link RetainedLog}. Releases before 0.3.0 reject this request. */
+    /** Takes no arguments. The response holds a {@link RetainedLog}. */
     RETAINED_LOG(7);
 
     /** The maximum bytes of blocks or of a manifest in one response. A single larger block is still sent. */

@@ -26,7 +26,7 @@ final class CallStreamTest {
     private final ExecutorService executor = Executors.newCachedThreadPool();
     private final NodeAddress node = new NodeAddress("127.0.0.1", FreePort.next());
     private final GrpcPeerClient client = new GrpcPeerClient(cluster, null, executor);
-    private final PeerClient calls = client.withCallStreams(() -> true);
+    private final PeerClient calls = client;
     private final AtomicInteger streamed = new AtomicInteger();
     private final CompletableFuture<byte[]> slowResponse = new CompletableFuture<>();
     private StandalonePort port;
@@ -90,21 +90,10 @@ final class CallStreamTest {
     }
 
     @Test
-    void noStreamIsUsedUnlessAllNodesSupportIt() {
-        awaitStream();
-        var before = streamed.get();
-
-        var response = call(client.withCallStreams(() -> false), "quick");
-
-        assertThat(response.join()).asString(UTF_8).isEqualTo("quick");
-        assertThat(streamed).hasValue(before);
-    }
-
-    @Test
     void nodeOfAnotherClusterIsRejectedOnAStreamToo() {
         try (var stranger = new GrpcPeerClient(UUID.randomUUID(), null, executor)) {
             await().until(() -> {
-                assertThatThrownBy(call(stranger.withCallStreams(() -> true), "quick")::get)
+                assertThatThrownBy(call(stranger, "quick")::get)
                         .hasCauseInstanceOf(PeerRejectedException.class)
                         .hasMessageContaining("this node belongs to cluster");
                 return streamed.get() > 0;

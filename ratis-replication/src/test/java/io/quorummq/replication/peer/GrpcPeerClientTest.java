@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.ErrorKind;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,19 +91,14 @@ final class GrpcPeerClientTest {
     }
 
     @Test
-    void kindOfRejectionIsSentFromItsFeatureLevelAndOtherwiseReadFromTheText() throws Exception {
+    void rejectionKeepsItsKind() throws Exception {
         var rejection = new PeerRejectedException(ErrorKind.TENANT_NOT_SPREAD, "shard 1 currently has no leader");
         var registry = new PeerServiceRegistry(cluster, executor)
                 .add(new NamedPeerService("no", request -> CompletableFuture.failedFuture(rejection)));
         opened(new PeerPort(registry, null).listen(node));
 
-        registry.useLevel(needed -> needed < FeatureLevel.ERROR_KINDS);
-        assertRejected("no", ErrorKind.UNAVAILABLE);
-        assertRejected("missing", ErrorKind.UNKNOWN_SERVICE);
-
-        registry.useLevel(FeatureLevel.LATEST);
         assertRejected("no", ErrorKind.TENANT_NOT_SPREAD);
-        assertRejected("missing", ErrorKind.UNKNOWN_SERVICE);
+        assertRejected("missing", ErrorKind.OTHER);
     }
 
     private void assertRejected(String service, ErrorKind kind) {

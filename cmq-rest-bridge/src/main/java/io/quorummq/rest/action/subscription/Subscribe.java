@@ -15,7 +15,7 @@ public final class Subscribe implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var name = params.subscriptionName();
-        var target = TargetParams.target(params, queues.topics().canPushMetadata());
+        var target = TargetParams.target(params, true);
         var filter = FilterParams.filter(params).orElse(SubscriptionFilter.ALL);
         return queues.topics()
                 .subscribe(params.topicName(), name, target, filter, params.text("owner"))

@@ -2,7 +2,6 @@
 package io.quorummq.core.login;
 
 import io.quorummq.core.Audit;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.credential.CredentialException;
@@ -40,7 +39,6 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
     private final Directory directory;
     private final Supplier<ConfiguredRoles> roles;
     private final Credentials builtIn;
-    private final FeatureLevel level;
     private final InstantSource clock;
     private final LoginCounters counters;
     private final LoginCache cache;
@@ -59,7 +57,6 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
             Directory directory,
             Supplier<ConfiguredRoles> roles,
             Credentials builtIn,
-            FeatureLevel level,
             InstantSource clock,
             SecureRandom random,
             LoginCounters counters) {
@@ -67,7 +64,6 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
         this.directory = directory;
         this.roles = roles;
         this.builtIn = builtIn;
-        this.level = level;
         this.clock = clock;
         this.warnings = new LogLimiter(Duration.ofMinutes(1), clock);
         this.counters = counters;
@@ -129,10 +125,6 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
             return Optional.of(new LoginResult.Rejected("the login is too long; allowed: a user name of "
                     + ExternalAccount.NAME_CHARACTERS_MAX + " and a password of " + PASSWORD_CHARACTERS_MAX
                     + " characters"));
-        }
-        if (!level.allows(FeatureLevel.EXTERNAL_LOGINS)) {
-            return Optional.of(new LoginResult.Unavailable("external logins begin when every node has been upgraded;"
-                    + " 'quorummq cluster status' lists the older nodes"));
         }
         return Optional.empty();
     }

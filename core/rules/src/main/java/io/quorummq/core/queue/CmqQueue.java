@@ -82,7 +82,7 @@ public final class CmqQueue {
                 .thenApply(CmqQueue::withAckTimeout);
     }
 
-    /** A qualified queue stores its acknowledgement timeout as a subscription does, where older versions also read it. */
+    /** A qualified queue stores its acknowledgement timeout as a subscription does. */
     private CompletionStage<CmqQueue> setWithSeparateTimeout(QueueRecord now, AttributeChanges changes) {
         var seconds = QueueAttribute.ACK_TIMEOUT.of(changes.applyTo(now.attributes(), limits()));
         var updated = changes.includesOnly(QueueAttribute.ACK_TIMEOUT)
@@ -120,10 +120,7 @@ public final class CmqQueue {
 
     private QueueAttributes changed(QueueRecord now, AttributeChanges changes) {
         var after = changes.applyTo(now.attributes(), queues.limits());
-        qualified().ifPresent(found -> {
-            found.requireLevel(broker.level());
-            found.requireSupported(after);
-        });
+        qualified().ifPresent(found -> found.requireSupported(after));
         // Otherwise, the commit and rollback decisions of JMS producers would be delivered as ordinary messages.
         if (QueueAttribute.TRANSACTION.of(now.attributes()) > QueueAttribute.TRANSACTION.of(after)) {
             var undecided = broker.halfMessages(now).count();

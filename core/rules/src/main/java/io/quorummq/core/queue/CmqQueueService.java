@@ -3,7 +3,6 @@ package io.quorummq.core.queue;
 
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.ListCache;
 import io.quorummq.core.Page;
@@ -384,11 +383,6 @@ public final class CmqQueueService {
         return known.isPresent()
                 ? new CmqQueue(broker(), known.get(), this).set(change).thenAccept(changed -> {})
                 : management().setAckTimeout(name, Duration.ofSeconds(seconds));
-    }
-
-    /** Returns whether every node can serve the queues that are multicast or not named after their address. */
-    public boolean allowsQualifiedQueues() {
-        return broker().level().allows(FeatureLevel.QUALIFIED_QUEUES);
     }
 
     /** Returns whether this shard has a {@link QualifiedQueue} with exactly this valid name. */

@@ -3,7 +3,6 @@ package io.quorummq.core.queue;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.message.QueueName;
 import java.util.List;
 
@@ -33,17 +32,6 @@ public record QualifiedQueue(QueueName name, String address, boolean isMulticast
                 throw CmqError.PARAMETERS_ERROR.because(
                         attribute.parameter(), attribute.of(attributes), "only 0, because " + describe());
             }
-        }
-    }
-
-    /** Rejects any attributes while an older leader would ignore them. */
-    void requireLevel(FeatureLevel level) {
-        if (!level.allows(FeatureLevel.QUALIFIED_QUEUES)) {
-            throw CmqError.QUEUE_NAME_FORMAT.because(
-                    "queueName",
-                    name,
-                    "an anycast queue that is named after its address until all nodes are upgraded;"
-                            + " 'quorummq cluster status' lists the older nodes");
         }
     }
 

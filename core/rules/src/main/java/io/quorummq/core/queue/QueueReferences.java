@@ -2,7 +2,6 @@
 package io.quorummq.core.queue;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.remote.QueueInfo;
 import io.quorummq.core.remote.QueueReference;
@@ -106,9 +105,7 @@ public final class QueueReferences {
      * stay if something else at the address could get them too.
      */
     void discardWaitingMessages(QueueName queue) {
-        if (queues.part().isPresent()
-                && broker.level().allows(FeatureLevel.OUTBOX_CONTROL)
-                && broker.isOnlyReceiver(queue)) {
+        if (queues.part().isPresent() && broker.isOnlyReceiver(queue)) {
             queues.remote().discardMessagesFor(queue);
         }
     }

@@ -7,12 +7,11 @@ import java.util.Set;
 
 /**
  * One shard's memory of which logins consume which queues and topics over JMS, AMQP, STOMP and MQTT. A consumer is
- * recorded if a split of another tenant would move its login, as for an operator. Below feature level 5, where a consumer
- * works only on the shard of its login, it is also recorded if the tenant of its queue is spread. No method blocks, and all
- * work after the engine has stopped.
+ * recorded if a split of another tenant would move its login, as for an operator.
+ * No method blocks, and all work after the engine has stopped.
  */
 public interface ConsumerLogins {
-    /** Returns a group for each login that this shard serves and that consumes names of the tenant, ordered by login. */
+    /** Returns a group for each login that this shard serves, that moves with a name of the tenant and is tied to this shard, ordered by login. */
     List<Group> groups(TenantName tenant);
 
     /** Returns the logins that own persistent MQTT sessions, which only a move of the whole default tenant takes along. */
@@ -33,8 +32,7 @@ public interface ConsumerLogins {
      * A login and the names that must stay on its shard. All names are in lower case and relative to the tenant.
      *
      * @param near the name with which the login moves; if empty, no split of this tenant moves the login
-     * @param prefixes the names that the login's wildcard subscriptions can match, or {@link NamePrefix#ALL} if it
-     *     consumes more names than can be recorded
+     * @param prefixes the names that the login's wildcard subscriptions can match
      * @param isTiedToShard whether the login has persistent MQTT sessions or consumes names of other tenants, which it
      *     loses if it moves
      */

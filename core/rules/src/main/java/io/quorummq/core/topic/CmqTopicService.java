@@ -188,11 +188,6 @@ public final class CmqTopicService {
         return size;
     }
 
-    /** Returns whether every node that can become the leader includes the metadata of messages in push requests. */
-    public boolean canPushMetadata() {
-        return level.allows(FeatureLevel.OWNERSHIP);
-    }
-
     /**
      * Subscribes to a topic. Fails if the name exists in any letter case (4490/10470), if there would be too many
      * subscriptions (4500/10480), if the filter type differs from the topic's, or if the target queue does not exist.
@@ -366,41 +361,25 @@ public final class CmqTopicService {
         return maxMessageBytes;
     }
 
-    /**
-     * Validates the target and returns it with its queue names in their exact case, and without settings that the
-     * cluster's feature level does not support.
-     */
+    /** Validates the target and returns it with its queue names in their exact case. */
     private SubscriptionTarget checked(SubscriptionTarget target) {
-        var isUpgraded = level.allows(FeatureLevel.OWNERSHIP);
         if (target instanceof SubscriptionTarget.QueueTarget ofQueue) {
             if (limits.strictNames() && !ofQueue.queue().isCmqName()) {
                 throw CmqError.ENDPOINT_FORMAT.because(
                         "endpoint", ofQueue.queue(), "a queue name, because protocol is queue");
             }
-            var queue = account.target(ofQueue.queue());
-            return isUpgraded
-                    ? new SubscriptionTarget.QueueTarget(queue, ofQueue.retries())
-                    : new SubscriptionTarget.QueueTarget(queue);
+            return new SubscriptionTarget.QueueTarget(account.target(ofQueue.queue()), ofQueue.retries());
         }
         var http = (SubscriptionTarget.HttpTarget) target;
         http.deadLetterQueue()
                 .ifPresent(queue -> NameRules.requireAllowed(
                         queue.value(), limits.strictNames(), CmqError.QUEUE_NAME_FORMAT, "deadLetterQueueName"));
-        if (!isUpgraded && http.uri().getHost() == null) {
-            throw CmqError.ILLEGAL_ENDPOINT.because(
-                    "endpoint",
-                    http.uri(),
-                    "a host name of ASCII letters, digits and hyphens until every node is upgraded");
-        }
-        if (http.includeMetadata() && !canPushMetadata()) {
-            throw CmqError.PARAMETERS_ERROR.because("includeMetadata", 1, "0 until every node is upgraded");
-        }
         return new SubscriptionTarget.HttpTarget(
                 http.uri(),
                 http.retries(),
                 http.format(),
                 http.deadLetterQueue().map(account::target),
-                http.signatureKey().map(key -> isUpgraded ? key : new SignatureKey(key.text(), false)),
+                http.signatureKey(),
                 http.ordered(),
                 http.includeMetadata());
     }

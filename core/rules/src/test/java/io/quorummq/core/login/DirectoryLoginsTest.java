@@ -30,7 +30,6 @@ final class DirectoryLoginsTest {
     private final FakeDirectory directory = new FakeDirectory();
     private final LoginCounters counters = new LoginCounters();
     private volatile Instant now = NOON;
-    private volatile boolean isUpgraded = true;
     private DirectoryLogins logins = newLogins(8);
 
     private DirectoryLogins newLogins(int timeoutSeconds) {
@@ -39,7 +38,6 @@ final class DirectoryLoginsTest {
                 directory,
                 () -> new ConfiguredRoles(Set.of("shop"), false),
                 id -> Optional.of(new Credential("app", "key")).filter(known -> id.equals("app")),
-                needed -> isUpgraded,
                 () -> now,
                 new SecureRandom(),
                 counters);
@@ -129,13 +127,6 @@ final class DirectoryLoginsTest {
         assertThat(directory.calls).hasValue(0);
 
         assertThat(logIn(LoginRequest.ofToken("right")).toString()).contains("Rejected", "built-in credential");
-    }
-
-    @Test
-    void nobodyLogsInUntilTheClusterIsUpgraded() {
-        isUpgraded = false;
-
-        assertThat(logIn(ALICE)).isInstanceOf(Unavailable.class);
     }
 
     @Test

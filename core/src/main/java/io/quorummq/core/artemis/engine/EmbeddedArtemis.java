@@ -184,7 +184,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var tenants = new TenantEngine(
                 server, security.owners(), context.totals(), limits.queues(), queues.deferred(), unreadable);
         var topics = new TopicEngine(server, context, sendPolicy, tenants);
-        var delivery = new DeliverySettings(server, context.level(), unreadable);
+        var delivery = new DeliverySettings(server, unreadable);
         var lists = new CatalogLists(server, accounts);
         security.owners().afterChange(lists::invalidate);
         return List.of(
@@ -198,11 +198,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 creationTimes,
                 lists,
                 new QueueAliases(server, queues, unreadable),
-                new CaseConflicts(server, queues, context.level(), unreadable),
+                new CaseConflicts(server, queues, unreadable),
                 new QueueRecords(server, queues, creationTimes, unreadable),
                 delivery,
                 new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
-                new SeenEngine(server, context.level(), context.clock(), settings.flagsQpidJms()),
+                new SeenEngine(server, context.clock(), settings.flagsQpidJms()),
                 new LeaseLoader(queues),
                 new RewindEngine(server, context, settings.rewindDiskMax()),
                 new PluginEngine(server, security.owners()::of, context.budget(), context.clock()),
@@ -247,9 +247,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 context.unreadableItems(),
                 security.accounts(),
                 () -> context.part(MqttEngine.class).sessionOwners(),
-                context.clock(),
-                context.level(),
-                () -> remote().isEnabled());
+                context.clock());
     }
 
     /** Returns the plugins that enforce rules on clients independently of the engine's parts. */
@@ -298,8 +296,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         sendPolicy,
                         remote(),
                         context.part(ResourceLimitEngine.class),
-                        context.budget(),
-                        context.level()));
+                        context.budget()));
     }
 
     /** Makes the engine run the node's plugins. Must be called before the engine starts. */
@@ -353,8 +350,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
      * @throws ConfigurationException if a configured component cannot be loaded
      */
     public void start(Gateway gateway, int shard) {
-        var acceptors =
-                gateway.installIn(server.getServiceRegistry(), shard, credentials.externalLogins(), context.level());
+        var acceptors = gateway.installIn(server.getServiceRegistry(), shard, credentials.externalLogins());
         load();
         acceptors.open();
     }

@@ -153,7 +153,7 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         this.storage = storage;
         this.security = security;
         this.context = context;
-        this.deadLetters = new DeadLetters(this, security.owners(), context.level(), context.clock());
+        this.deadLetters = new DeadLetters(this, security.owners(), context.clock());
         this.router = new MessageRouter(
                 this, new UnstoredMessages(this, deadLetters::storeUndeliverable, context.drops()::record));
         this.repeatedSends =
@@ -669,6 +669,6 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
 
     private Storage.Engine engine() {
         return new Storage.Engine(
-                this, pageExecutorFactory, ioCriticalErrorListener, paging, context.level(), context.unreadableItems());
+                this, pageExecutorFactory, ioCriticalErrorListener, paging, context.unreadableItems());
     }
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.ExternalLogins;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +25,6 @@ public final class EngineAcceptors implements AcceptorFactory {
     private final Network network;
     private final ShardRouter router;
     private final ExternalLogins logins;
-    private final FeatureLevel level;
     private final Runnable onChange;
     private final List<GatewayAcceptor> created = new CopyOnWriteArrayList<>();
 
@@ -35,13 +33,11 @@ public final class EngineAcceptors implements AcceptorFactory {
             Network network,
             ShardRouter router,
             ExternalLogins logins,
-            FeatureLevel level,
             Runnable onChange) {
         this.ports = ports;
         this.network = network;
         this.router = router;
         this.logins = logins;
-        this.level = level;
         this.onChange = onChange;
     }
 
@@ -78,7 +74,6 @@ public final class EngineAcceptors implements AcceptorFactory {
                 Objects.requireNonNull(ports.get(name), name),
                 router,
                 logins,
-                level,
                 onChange);
         // The constructor has read the options above. Plugins and management see them as they were configured.
         options.clear();

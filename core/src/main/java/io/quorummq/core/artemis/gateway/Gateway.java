@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
@@ -158,9 +157,9 @@ public final class Gateway implements AutoCloseable {
      *
      * @param logins verifies the external logins of the engine's connections, wherever they were accepted
      */
-    public EngineAcceptors installIn(ServiceRegistry engine, int shard, ExternalLogins logins, FeatureLevel level) {
-        var acceptors = new EngineAcceptors(
-                Map.copyOf(ports), network, router.shard(shard), logins, level, this::updateListenersSoon);
+    public EngineAcceptors installIn(ServiceRegistry engine, int shard, ExternalLogins logins) {
+        var acceptors =
+                new EngineAcceptors(Map.copyOf(ports), network, router.shard(shard), logins, this::updateListenersSoon);
         ports.keySet().forEach(name -> engine.addAcceptorFactory(name, acceptors));
         return acceptors;
     }

@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.connection.handshake.LeaderRedirects;
 import io.quorummq.core.artemis.extension.ArtemisFields;
@@ -60,7 +59,6 @@ final class GatewayAcceptor extends NettyAcceptor {
     private final ClientPort port;
     private final ShardRouter router;
     private final ExternalLogins logins;
-    private final FeatureLevel level;
     private final Runnable onChange;
     private final Optional<LeaderRedirects> redirects;
     private final Set<Channel> local = ConcurrentHashMap.newKeySet();
@@ -83,7 +81,6 @@ final class GatewayAcceptor extends NettyAcceptor {
             ClientPort port,
             ShardRouter router,
             ExternalLogins logins,
-            FeatureLevel level,
             Runnable onChange) {
         super(
                 port.settings().name(),
@@ -100,7 +97,6 @@ final class GatewayAcceptor extends NettyAcceptor {
         this.port = port;
         this.router = router;
         this.logins = logins;
-        this.level = level;
         this.onChange = onChange;
         this.redirects = port.settings().redirectAddress().map(LeaderRedirects::new);
         if (logins.needsPasswords()) {
@@ -141,10 +137,6 @@ final class GatewayAcceptor extends NettyAcceptor {
             router.add(this);
             onChange.run();
         }
-    }
-
-    FeatureLevel level() {
-        return level;
     }
 
     boolean isOpen() {

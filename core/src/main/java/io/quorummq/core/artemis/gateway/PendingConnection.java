@@ -8,7 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.gateway.login.PresentedLogin;
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.memory.SocketMemory;
@@ -61,7 +60,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
         boolean lingers();
 
         /** Prepares the channel on the engine's thread, and returns the id of the node that relays it, if any. */
-        Optional<String> prepareForEngine(ClientIdentity client, FeatureLevel level);
+        Optional<String> prepareForEngine(ClientIdentity client);
     }
 
     private final Channel channel;
@@ -223,7 +222,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
             if (routing != null) {
                 acceptor.updateSaslMechanisms(routing);
             }
-            acceptor.serve(context, identity, origin.prepareForEngine(identity, acceptor.level()));
+            acceptor.serve(context, identity, origin.prepareForEngine(identity));
         } catch (RuntimeException e) {
             LOG.debug("Acceptor '{}' stopped before it could serve {}", acceptorName, identity.address(), e);
             Network.abort(channel);

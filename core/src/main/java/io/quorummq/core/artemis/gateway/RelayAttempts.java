@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.gateway;
 
 import io.netty.util.concurrent.Future;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Optional;
@@ -147,7 +146,7 @@ final class RelayAttempts implements PendingConnection.Origin {
     }
 
     @Override
-    public Optional<String> prepareForEngine(ClientIdentity client, FeatureLevel level) {
+    public Optional<String> prepareForEngine(ClientIdentity client) {
         return Optional.empty();
     }
 }

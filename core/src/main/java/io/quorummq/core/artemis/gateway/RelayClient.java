@@ -53,7 +53,7 @@ final class RelayClient {
      */
     Future<Reply> open(
             EventLoop loop, Route.Relay target, ShardRouter shard, AcceptorSettings acceptor, ClientIdentity client) {
-        var request = new RelayRequest(settings.nodeId(), shard.relayName(), acceptor.name(), client, true);
+        var request = new RelayRequest(settings.nodeId(), shard.relayName(), acceptor.name(), client);
         var reply = loop.<Reply>newPromise();
         var handshaken = new CompletableFuture<Void>();
         Runnable handshake = () -> send(loop, target, request, acceptor::configureBuffers, reply, handshaken);
@@ -70,7 +70,7 @@ final class RelayClient {
         try {
             var loop = network.nextLoop();
             var reply = loop.<Reply>newPromise();
-            var request = new RelayRequest(settings.nodeId(), "", "", null, false);
+            var request = new RelayRequest(settings.nodeId(), "", "", null);
             send(loop, target, request, channel -> {}, reply, new CompletableFuture<>());
             var unused = reply.addListener(done -> {
                 if (reply.isSuccess()) {

@@ -27,14 +27,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shard the number of the client's shard, or an empty string for shard 0
  * @param client the client, or null for a probe
- * @param readsChunks whether the node can decode {@link RelayChunks}. Older releases lack this field.
  */
 record RelayRequest(
         String nodeId,
         String shard,
         String acceptor,
-        @Nullable ClientIdentity client,
-        boolean readsChunks) {
+        @Nullable ClientIdentity client) {
     /** Twice the JDK's limit for the TLS message that carries a certificate chain. */
     static final int BODY_BYTES_MAX = 64 << 10;
 
@@ -48,7 +46,7 @@ record RelayRequest(
         if (client != null) {
             write(client, out);
         }
-        out.writeBoolean(readsChunks);
+        out.writeBoolean(true); // Release 0.5.0 sends chunks only to a node that asks for them.
         return Unpooled.buffer().writeInt(body.size()).writeBytes(body.toByteArray());
     }
 
@@ -86,11 +84,7 @@ record RelayRequest(
         }
         try (var in = new ByteBufInputStream(input.skipBytes(Integer.BYTES).readSlice((int) length))) {
             return Optional.of(new RelayRequest(
-                    in.readUTF(),
-                    in.readUTF(),
-                    in.readUTF(),
-                    in.readBoolean() ? readClient(in) : null,
-                    in.available() > 0 && in.readBoolean()));
+                    in.readUTF(), in.readUTF(), in.readUTF(), in.readBoolean() ? readClient(in) : null));
         } catch (IOException | CertificateException e) {
             throw new RelayRejectedException(RelayResponse.UNSUPPORTED, "its header is malformed: " + e.getMessage());
         }

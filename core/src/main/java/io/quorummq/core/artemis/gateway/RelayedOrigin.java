@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.RelayPacing;
 import java.util.Optional;
 
@@ -38,17 +37,13 @@ final class RelayedOrigin implements PendingConnection.Origin {
     }
 
     @Override
-    public Optional<String> prepareForEngine(ClientIdentity client, FeatureLevel level) {
+    public Optional<String> prepareForEngine(ClientIdentity client) {
         var channel = connection.channel();
         var pipeline = channel.pipeline();
         var last = pipeline.context(connection).name();
         client.setAddressesOf(channel);
-        if (request.readsChunks() && level.allows(FeatureLevel.RELAY_PACING)) {
-            var unused = channel.writeAndFlush(RelayResponse.ACCEPTED_WITH_CHUNKS.encode());
-            pipeline.addBefore(last, null, new RelayChunks.Encoder(RelayPacing.install(channel)::isStreaming));
-        } else {
-            var unused = channel.writeAndFlush(RelayResponse.ACCEPTED.encode());
-        }
+        var unused = channel.writeAndFlush(RelayResponse.ACCEPTED_WITH_CHUNKS.encode());
+        pipeline.addBefore(last, null, new RelayChunks.Encoder(RelayPacing.install(channel)::isStreaming));
         var tls = client.tls();
         if (tls != null) {
             pipeline.addBefore(last, ClientHandshake.TLS_HANDLER, new RelayedTlsHandler(tls));

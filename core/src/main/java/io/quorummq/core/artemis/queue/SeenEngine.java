@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -33,7 +32,6 @@ public final class SeenEngine implements EnginePart {
     private static final Duration REVIEW_PERIOD = Duration.ofSeconds(5);
 
     private final ActiveMQServer server;
-    private final FeatureLevel level;
     private final InstantSource clock;
     private final boolean flagsQpidJms;
     private final SeenJournal journal;
@@ -42,16 +40,14 @@ public final class SeenEngine implements EnginePart {
     private final Map<Long, SeenJournal.StoredRange> loaded = new HashMap<>();
     private final List<Long> obsoleteRecords = new ArrayList<>();
     private volatile SeenJournal.StoredLoss loss = new SeenJournal.StoredLoss(SeenJournal.NO_RECORD, 0);
-    private volatile boolean hasRecords;
     private volatile boolean isClosed;
     private volatile long loadedMillis;
     private long lastLoss;
     private @Nullable ScheduledFuture<?> reviews;
 
-    public SeenEngine(ActiveMQServer server, FeatureLevel level, InstantSource clock, boolean flagsQpidJms) {
+    public SeenEngine(ActiveMQServer server, InstantSource clock, boolean flagsQpidJms) {
         this.flagsQpidJms = flagsQpidJms;
         this.server = server;
-        this.level = level;
         this.clock = clock;
         this.journal = new SeenJournal(server);
     }
@@ -95,13 +91,11 @@ public final class SeenEngine implements EnginePart {
         if (earlier != null) {
             obsoleteRecords.add(earlier.recordId());
         }
-        hasRecords = true;
     }
 
     private void replaceLoss(SeenJournal.StoredLoss later) {
         obsoleteRecords.add(loss.recordId());
         loss = later;
-        hasRecords = true;
     }
 
     @Override
@@ -141,11 +135,6 @@ public final class SeenEngine implements EnginePart {
 
     private void review() {
         queues.values().forEach(SeenMessages::review);
-    }
-
-    /** Returns whether all nodes understand the records and the flag. A record proves that to a node that lags behind. */
-    public boolean isEnabled() {
-        return hasRecords || level.allows(FeatureLevel.REDELIVERED_FLAG);
     }
 
     /**

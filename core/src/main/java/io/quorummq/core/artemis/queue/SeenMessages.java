@@ -95,11 +95,8 @@ public final class SeenMessages implements DeliveryPermit {
             wanted = wanted.extendedBeyond(paged.getPagedMessage());
             write();
         }
-        if (permitted.contains(ref) || !(ref.isPaged() || ref.isDurable()) || !engine.isEnabled()) {
+        if (permitted.contains(ref) || !(ref.isPaged() || ref.isDurable())) {
             return true;
-        }
-        if (pendingWrites == 0 && !hasFailed) {
-            write(); // The feature level has just been raised.
         }
         awaitedWrites = pendingWrites;
         return false;
@@ -184,7 +181,7 @@ public final class SeenMessages implements DeliveryPermit {
     }
 
     private void write() {
-        if (isStopped || !engine.isEnabled()) {
+        if (isStopped) {
             return;
         }
         var range = wanted;

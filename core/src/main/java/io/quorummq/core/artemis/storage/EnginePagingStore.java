@@ -110,7 +110,7 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
                 syncNonTransactional,
                 engine.server().getConfiguration()::isPurgePageFolders);
         this.memory = engine.paging();
-        this.summaries = new PageSummaryFiles(this, engine.level());
+        this.summaries = new PageSummaryFiles(this);
         this.manager = factory.getPagingManager();
         this.server = engine.server();
         this.allSettings = engine.server().getAddressSettingsRepository();

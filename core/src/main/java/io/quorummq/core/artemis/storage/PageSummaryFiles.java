@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.storage.paging.PageRecordReader;
 import io.quorummq.core.artemis.storage.paging.PageSummary;
 import java.nio.ByteBuffer;
@@ -25,16 +24,14 @@ final class PageSummaryFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PageSummaryFiles.class);
 
     private final EnginePagingStore store;
-    private final FeatureLevel level;
 
     /** The summary of the page that is being written, or null if earlier messages of that page are unknown. */
     private @Nullable PageSummary current;
 
     private long currentPage;
 
-    PageSummaryFiles(EnginePagingStore store, FeatureLevel level) {
+    PageSummaryFiles(EnginePagingStore store) {
         this.store = store;
-        this.level = level;
     }
 
     /** Records a message that was just written. The first message of a page completes the page before it. */
@@ -53,7 +50,7 @@ final class PageSummaryFiles {
 
     /** Reads a full page to summarize it, after its transaction IDs have been erased. */
     void summarize(long page) throws Exception {
-        if (page < store.getCurrentWritingPage() && level.allows(FeatureLevel.PAGE_SUMMARIES)) {
+        if (page < store.getCurrentWritingPage()) {
             var summary = new PageSummary();
             try (var records = new PageRecordReader(pageFile(page), 0)) {
                 while (summary.isComplete() && records.next()) {
@@ -66,7 +63,7 @@ final class PageSummaryFiles {
 
     /** Stores the summary of a page that is no longer written, if that page still exists and needs one. */
     void write(long page, PageSummary summary) throws Exception {
-        if (!summary.isComplete() || !level.allows(FeatureLevel.PAGE_SUMMARIES) || store.isDeleted(page)) {
+        if (!summary.isComplete() || store.isDeleted(page)) {
             return;
         }
         var messages = pageFile(page);

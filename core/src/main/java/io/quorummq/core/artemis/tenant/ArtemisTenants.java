@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.ErrorKind;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.ConsumerLogins;
@@ -44,7 +43,6 @@ public record ArtemisTenants(
         Credentials credentials,
         Predicate<String> operators,
         Function<TenantName, Optional<String>> references,
-        FeatureLevel level,
         FutureExecutor control,
         InstantSource clock,
         ConsumerLogins consumerLogins)
@@ -131,7 +129,6 @@ public record ArtemisTenants(
         if (engine.owners().isDisabled(tenant.name())) {
             return tenant.name().isDefault() ? tenant : tenant.createdAt(clock.millis());
         }
-        requireUpgrade(tenant.name());
         requireAllowed(tenant.name());
         requireNoConflict(tenant.name());
         return tenant.createdMillis() == 0 ? tenant.createdAt(clock.millis()) : tenant;
@@ -197,7 +194,6 @@ public record ArtemisTenants(
     @Override
     public CompletionStage<Void> limit(TenantName name, Map<Quota, Long> changes) {
         return control.call(() -> {
-            requireUpgrade(name);
             engine.store(atHome(name).with(changes));
             return null;
         });
@@ -207,13 +203,6 @@ public record ArtemisTenants(
     public CompletionStage<Void> spread(TenantName name, boolean isAllowed) {
         return control.call(() -> {
             var tenant = atHome(name);
-            if (isAllowed && !level.allows(FeatureLevel.SPREAD)) {
-                throw CmqError.PARAMETERS_ERROR.because(
-                        "spread",
-                        1,
-                        "0 until every node has been upgraded to support spread tenants; 'quorummq cluster status'"
-                                + " lists the older nodes");
-            }
             if (!isAllowed && !tenant.ranges().isEmpty()) {
                 throw CmqError.PARAMETERS_ERROR.because(
                         "spread", 0, "1, because tenant " + name + " is already on the shards " + tenant.shards());
@@ -313,14 +302,6 @@ public record ArtemisTenants(
     @Override
     public SharedLimits sharedLimits() {
         return new ArtemisSharedLimits(engine, ownership());
-    }
-
-    private void requireUpgrade(TenantName name) {
-        require(
-                level.allows(FeatureLevel.TOPICS),
-                name,
-                "tenants only after every node has been upgraded to support them; 'quorummq cluster"
-                        + " status' lists the older nodes");
     }
 
     private static void require(boolean holds, TenantName name, String allowed) {

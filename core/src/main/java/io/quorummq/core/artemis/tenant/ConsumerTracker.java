@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.tenant;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
@@ -11,23 +10,19 @@ import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.ConsumerLogins;
 import io.quorummq.core.tenant.ConsumerLogins.Group;
 import io.quorummq.core.tenant.NameRange;
-import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
@@ -36,8 +31,8 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlug
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which logins consume addresses that a split could put out of their reach. Once clients can use the
- * other shards of a tenant, those are only the addresses of other tenants. A pair is stored in the background when it is
+ * Records which logins consume addresses of other tenants, which a split could put out of their reach.
+ * A pair is stored in the background when it is
  * first seen, and again at most once a day while it is in use. A split leaves the records on both shards, and each deletes
  * those of the other's names.
  */
@@ -53,14 +48,11 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
     private static final Duration SWEEP_PERIOD = Duration.ofMinutes(10);
 
     private final ActiveMQServer server;
-    private final TenantEngine tenants;
     private final TenantResolver owners;
     private final ShardBoundary boundary;
     private final Credentials credentials;
     private final Supplier<Set<String>> sessionOwners;
     private final InstantSource clock;
-    private final FeatureLevel level;
-    private final BooleanSupplier reachesOtherShards;
     private final KeyValueRecords records;
 
     /** The time of each pair's last use, to within {@link #REFRESH_PERIOD}. */
@@ -77,18 +69,13 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
             UnreadableItems unreadable,
             Credentials credentials,
             Supplier<Set<String>> sessionOwners,
-            InstantSource clock,
-            FeatureLevel level,
-            BooleanSupplier reachesOtherShards) {
-        this.reachesOtherShards = reachesOtherShards;
+            InstantSource clock) {
         this.server = server;
         this.sessionOwners = sessionOwners;
-        this.tenants = tenants;
         this.owners = tenants.owners();
         this.boundary = new ShardBoundary(owners, server.getConfiguration());
         this.credentials = credentials;
         this.clock = clock;
-        this.level = level;
         this.records = new KeyValueRecords(KIND, server::getStorageManager, unreadable);
     }
 
@@ -117,12 +104,6 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
         }
     }
 
-    /** Records a consumer that was created before its tenant was spread. */
-    @Override
-    public void beforeCloseConsumer(ServerConsumer consumer, boolean failed) {
-        afterCreateConsumer(consumer);
-    }
-
     private void recordOpenConsumers() {
         for (var session : server.getSessions()) {
             session.getServerConsumers().forEach(consumer -> record(session, consumer));
@@ -135,7 +116,7 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
             return;
         }
         var pair = new Pair(login, consumer.getQueueAddress().toString());
-        if (!isRelevant(pair) || (reachesOtherShards.getAsBoolean() && !crossesTenants(pair))) {
+        if (!isRelevant(pair)) {
             return;
         }
         var fits = usedMillis.containsKey(pair)
@@ -143,21 +124,12 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
         touch(fits ? pair : new Pair(login, tenantOf(pair).addressOf("")));
     }
 
-    /** Returns whether the login moves with another tenant than that of the address. */
-    private boolean crossesTenants(Pair pair) {
-        return credentials
-                .find(pair.login())
-                .filter(login -> !ShardBoundary.anchorOf(login).equals(tenantOf(pair)))
-                .isPresent();
-    }
-
     /** Returns whether a split of this shard could separate the login from the address. */
     private boolean isRelevant(Pair pair) {
         var tenant = tenantOf(pair);
         var isSplittable = credentials
                 .find(pair.login())
-                .filter(login -> !ShardBoundary.anchorOf(login).equals(tenant)
-                        || tenants.find(tenant).filter(Tenant::isSpread).isPresent())
+                .filter(login -> !ShardBoundary.anchorOf(login).equals(tenant))
                 .isPresent();
         return isSplittable
                 && !owners.isForeign(tenant)
@@ -186,7 +158,7 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
     /** Stores or deletes the record of a pair, according to its state when the write begins. */
     private void write(Pair pair) {
         var executor = writer;
-        if (executor == null || !level.allows(FeatureLevel.SPREAD)) {
+        if (executor == null) {
             return;
         }
         var written = executor.call(() -> {
@@ -230,30 +202,10 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
     @Override
     public List<Group> groups(TenantName tenant) {
         return consumers().stream()
-                .map(consumer -> groupOf(consumer, tenant))
-                .flatMap(Optional::stream)
+                .map(consumer -> new Group(
+                        consumer.login().secretId(), nearOf(consumer.login(), tenant), Set.of(), Set.of(), true))
+                .filter(group -> group.near().isPresent())
                 .toList();
-    }
-
-    private Optional<Group> groupOf(LoginPairs consumer, TenantName tenant) {
-        var wildcards = server.getConfiguration().getWildcardConfiguration();
-        var ofTenant = consumer.pairs().stream()
-                .filter(pair -> tenantOf(pair).equals(tenant))
-                .toList();
-        var matched = ofTenant.stream()
-                .filter(pair -> !reachesOtherShards.getAsBoolean())
-                .map(pair -> isOverflow(pair) ? MatchedNames.ALL : MatchedNames.of(tenant, pair.address(), wildcards))
-                .toList();
-        var near = nearOf(consumer.login(), tenant);
-        if (matched.isEmpty() && near.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(new Group(
-                consumer.login().secretId(),
-                near,
-                matched.stream().flatMap(names -> names.name().stream()).collect(Collectors.toSet()),
-                matched.stream().flatMap(names -> names.prefix().stream()).collect(Collectors.toSet()),
-                consumer.hasSessions() || ofTenant.size() < consumer.pairs().size()));
     }
 
     /** Returns the name of the tenant with which a login moves. */
@@ -276,26 +228,24 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
                 .toList();
     }
 
-    private static boolean losesSessions(LoginPairs consumer, TenantName moving) {
+    private static boolean losesSessions(TiedLogin consumer, TenantName moving) {
         return consumer.hasSessions()
                 && moving.isDefault()
                         != ShardBoundary.anchorOf(consumer.login()).equals(moving);
     }
 
-    /** Returns the relevant pairs of each login that this shard serves, ordered by login. */
-    private List<LoginPairs> consumers() {
+    /** Returns the logins of this shard that have relevant pairs or persistent MQTT sessions, ordered by login. */
+    private List<TiedLogin> consumers() {
         recordOpenConsumers();
-        var consumers = new ArrayList<LoginPairs>();
         var withSessions = sessionOwners();
-        var byLogin = usedMillis.keySet().stream()
-                .filter(this::isRelevant)
-                .collect(Collectors.groupingBy(Pair::login, TreeMap::new, Collectors.toList()));
-        withSessions.forEach(login -> byLogin.putIfAbsent(login, List.of()));
-        byLogin.forEach((id, pairs) -> credentials
-                .find(id)
+        return Stream.concat(
+                        usedMillis.keySet().stream().filter(this::isRelevant).map(Pair::login), withSessions.stream())
+                .distinct()
+                .sorted()
+                .flatMap(id -> credentials.find(id).stream())
                 .filter(boundary::serves)
-                .ifPresent(login -> consumers.add(new LoginPairs(login, pairs, withSessions.contains(id)))));
-        return consumers;
+                .map(login -> new TiedLogin(login, withSessions.contains(login.secretId())))
+                .toList();
     }
 
     @Override
@@ -315,5 +265,5 @@ public final class ConsumerTracker implements EnginePart, ActiveMQServerConsumer
         }
     }
 
-    private record LoginPairs(Credential login, List<Pair> pairs, boolean hasSessions) {}
+    private record TiedLogin(Credential login, boolean hasSessions) {}
 }

@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.engine;
 
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.quorummq.core.thread.OffsetClock;
 import java.io.IOException;
@@ -10,6 +12,10 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionState;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 
 /** A test fixture that runs an engine with MQTT enabled and manages the clients of one test. */
 public final class MqttTestFixture implements AutoCloseable {
@@ -46,6 +52,21 @@ public final class MqttTestFixture implements AutoCloseable {
 
     public boolean hasQueue(String name) {
         return engine.engine().server().locateQueue(name) != null;
+    }
+
+    /** Stores a persistent session as releases before 0.3.0 did, without an owner or an escaped id, and restarts the engine. */
+    public void storeSessionOfAnEarlierRelease(String clientId, String filter) throws Exception {
+        var server = engine.server();
+        var storage = server.getStorageManager();
+        var state = new MQTTSessionState(clientId);
+        state.addSubscription(SubscriptionItem.of(new MqttTopicSubscription(filter, MqttQoS.AT_LEAST_ONCE), null));
+        MQTTUtil.sendMessageDirectlyToQueue(
+                storage,
+                server.getPostOffice(),
+                MQTTStateManager.serializeState(state, storage.generateID()),
+                server.locateQueue(MQTTUtil.MQTT_SESSION_STORE),
+                null);
+        engine.restart();
     }
 
     @Override

@@ -30,8 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the relay port of a cluster without node certificates. */
 final class RelayPortTest {
@@ -97,22 +95,18 @@ final class RelayPortTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"5, false, false", "5, true, false", "6, false, false", "6, true, true"})
-    void outputIsChunkedFromLevelSixUnlessTheFollowerWasRolledBack(int level, boolean isNewFollower, boolean isChunked)
-            throws Exception {
-        cluster.serve().engine().featureLevel(level);
-        var body = body("") + (isNewFollower ? "\1" : "");
+    @Test
+    void outputIsChunked() throws Exception {
+        cluster.serve();
+        var body = body("") + "\1";
         try (var follower = new GatewayClient(port)) {
             var in = new DataInputStream(follower.socket().getInputStream());
             follower.write(RelayWire.greet(follower.socket(), cluster.id()) + header(body.length(), body));
 
-            assertThat((char) in.read()).isEqualTo(isChunked ? 'K' : 'A');
+            assertThat((char) in.read()).isEqualTo('K');
 
             follower.write(GatewayClient.CONNECT);
-            if (isChunked) {
-                assertThat(in.readInt()).isBetween("CONNECTED".length(), 1000);
-            }
+            assertThat(in.readInt()).isBetween("CONNECTED".length(), 1000);
             follower.requireConnected();
         }
     }

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.engine.CompanyLoginModule;
@@ -136,7 +135,6 @@ final class ExternalLoginTest {
                         new JaasDomains(configuration, home, imported -> false, imported -> false), settings.timeout()),
                 () -> JaasDirectory.rolesIn(configuration),
                 id -> Optional.ofNullable(cluster.engine().credentials().get(id)),
-                FeatureLevel.LATEST,
                 () -> now,
                 new SecureRandom(),
                 COUNTERS);

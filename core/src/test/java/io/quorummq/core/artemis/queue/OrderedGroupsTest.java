@@ -6,9 +6,7 @@ import static io.quorummq.core.artemis.engine.GroupedQueue.soon;
 import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.GroupedQueue;
 import io.quorummq.core.artemis.engine.SettableClock;
@@ -402,16 +400,6 @@ final class OrderedGroupsTest {
         queue.expect();
         queue.delete("a3");
         queue.expectOneByOne("a1", "a2", "a4");
-    }
-
-    @Test
-    void attributeIsRejectedUntilAllNodesSupportIt() {
-        engine.featureLevel(FeatureLevel.TOPICS);
-        try {
-            assertThatThrownBy(() -> create(false)).hasMessageContaining("orderedGroups");
-        } finally {
-            engine.featureLevel(Integer.MAX_VALUE);
-        }
     }
 
     private static GroupedQueue create(boolean isPaged) {

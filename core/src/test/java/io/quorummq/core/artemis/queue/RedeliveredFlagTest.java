@@ -415,22 +415,6 @@ final class RedeliveredFlagTest {
     }
 
     @Test
-    void nothingIsStoredBelowLevelSixAndALeaderCatchesUpWhenItIsRaised() throws Exception {
-        try (var engine = TestEngine.inMemory(home)) {
-            engine.featureLevel(5);
-            send(engine, Protocol.AMQP, 3, 10);
-            hold(engine, Protocol.AMQP, 3);
-            engine.restart();
-            hold(engine, Protocol.AMQP, 1);
-            engine.featureLevel(6);
-            hold(engine, Protocol.AMQP, 1);
-            engine.restart();
-
-            assertThat(flags(engine, Protocol.CORE, 3)).containsExactly(true, true, false);
-        }
-    }
-
-    @Test
     void restoreFlagsAllRestoredMessagesAndNoLaterOnes() throws Exception {
         try (var engine = TestEngine.paging(home)) {
             send(engine, Protocol.CORE, 2, 10);

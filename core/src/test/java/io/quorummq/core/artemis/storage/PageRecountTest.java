@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.message.NewMessage;
 import jakarta.jms.Session;
@@ -38,7 +37,7 @@ final class PageRecountTest {
 
     @Test
     void fullPagesAreCountedFromTheirSummaries() throws Exception {
-        try (var engine = backlog(FeatureLevel.PAGE_SUMMARIES)) {
+        try (var engine = backlog()) {
             var bytes = engine.gate().getPersistentSize();
             assertThat(files(".summary")).hasSize(files(".page").size() - 1).hasSizeGreaterThan(2);
 
@@ -87,7 +86,7 @@ final class PageRecountTest {
 
     @Test
     void partlyConsumedPageIsCountedByItsMessages() throws Exception {
-        try (var engine = backlog(FeatureLevel.PAGE_SUMMARIES)) {
+        try (var engine = backlog()) {
             engine.receive(5).forEach(delivery -> engine.delete("orders", delivery));
 
             engine.restart();
@@ -101,7 +100,7 @@ final class PageRecountTest {
 
     @Test
     void damagedSummaryIsReplaced() throws Exception {
-        try (var engine = backlog(FeatureLevel.PAGE_SUMMARIES)) {
+        try (var engine = backlog()) {
             var summary = files(".summary").get(0);
             var intact = Files.readAllBytes(summary);
             var damaged = intact.clone();
@@ -116,14 +115,12 @@ final class PageRecountTest {
     }
 
     @Test
-    void summariesWaitForTheFeatureLevelAndAreThenAddedToEarlierPages() throws Exception {
-        try (var engine = backlog(FeatureLevel.TOPICS)) {
-            engine.restart();
-            assertCount(engine, MESSAGES);
-            assertThat(files(".summary")).isEmpty();
+    void pagesWithoutSummariesAreCountedAndThenSummarized() throws Exception {
+        try (var engine = backlog()) {
+            var summaries = files(".summary");
 
-            engine.featureLevel(FeatureLevel.PAGE_SUMMARIES);
-            engine.restart();
+            engine.restart(() -> summaries.forEach(
+                    summary -> assertThat(summary.toFile().delete()).isTrue()));
 
             assertCount(engine, MESSAGES);
             await().untilAsserted(() -> assertThat(files(".summary")).hasSizeGreaterThan(2));
@@ -132,7 +129,7 @@ final class PageRecountTest {
 
     @Test
     void pagesOfCommittedTransactionsAreCountedFromTheirSummaries() throws Exception {
-        try (var engine = emptyBacklog(FeatureLevel.PAGE_SUMMARIES)) {
+        try (var engine = emptyBacklog()) {
             commitInPairs(engine, MESSAGES);
             var page = files(".page").get(1);
             var intact = Files.readAllBytes(page);
@@ -151,7 +148,7 @@ final class PageRecountTest {
 
     @Test
     void rolledBackMessagesOnSummarizedPageAreNotCounted() throws Exception {
-        try (var engine = emptyBacklog(FeatureLevel.PAGE_SUMMARIES)) {
+        try (var engine = emptyBacklog()) {
             commitInPairs(engine, 40);
             try (var connection = engine.core()) {
                 var session = connection.createSession(Session.SESSION_TRANSACTED);
@@ -171,7 +168,7 @@ final class PageRecountTest {
     @Test
     void preparedMessagesOnSummarizedPageAreCountedWhenTheyAreCommitted() throws Exception {
         var xid = new XidImpl("branch".getBytes(UTF_8), 1, "global".getBytes(UTF_8));
-        try (var engine = emptyBacklog(FeatureLevel.PAGE_SUMMARIES)) {
+        try (var engine = emptyBacklog()) {
             commitInPairs(engine, 40);
             try (var connection = engine.xa()) {
                 var session = connection.createXASession();
@@ -223,16 +220,15 @@ final class PageRecountTest {
         }
     }
 
-    private TestEngine emptyBacklog(int level) throws Exception {
+    private TestEngine emptyBacklog() throws Exception {
         var engine = TestEngine.with(home, PAGES_OF_300_KB);
-        engine.featureLevel(level);
         engine.create();
         engine.gate().getPagingStore().startPaging();
         return engine;
     }
 
-    private TestEngine backlog(int level) throws Exception {
-        var engine = emptyBacklog(level);
+    private TestEngine backlog() throws Exception {
+        var engine = emptyBacklog();
         for (var i = 0; i < MESSAGES; i++) {
             engine.sendTo("orders", BODY, Duration.ZERO);
         }

@@ -6,7 +6,6 @@ import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.Empty;
 import io.quorummq.control.protocol.ScheduledBackupStatus;
 import io.quorummq.control.protocol.Target;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;
 import java.time.Duration;
@@ -24,7 +23,6 @@ public final class BackupPeers {
 
     private final String self;
     private final Supplier<List<Member>> members;
-    private final FeatureLevel level;
     private final PeerClient peers;
     private Map<String, ScheduledBackupStatus> known = Map.of();
 
@@ -33,10 +31,9 @@ public final class BackupPeers {
      *
      * @param members supplies the nodes of the cluster, or none while this node's replica is closed
      */
-    public BackupPeers(String self, Supplier<List<Member>> members, FeatureLevel level, PeerClient peers) {
+    public BackupPeers(String self, Supplier<List<Member>> members, PeerClient peers) {
         this.self = self;
         this.members = members;
-        this.level = level;
         this.peers = peers;
     }
 
@@ -46,7 +43,7 @@ public final class BackupPeers {
      */
     public Map<String, ScheduledBackupStatus> ask() {
         var nodes = members.get();
-        if (nodes.isEmpty() || !level.allows(FeatureLevel.SCHEDULED_BACKUPS)) {
+        if (nodes.isEmpty()) {
             return known;
         }
         var responses = new HashMap<String, CompletableFuture<ScheduledBackupStatus>>();

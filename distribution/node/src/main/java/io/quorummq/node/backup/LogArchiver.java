@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.backup;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.thread.FutureFailure;
@@ -80,12 +79,12 @@ public final class LogArchiver implements AutoCloseable {
         sameHistorySince = wall.instant();
     }
 
-    /** Starts archiving as soon as the cluster's feature level allows it and there is a backup to continue. */
-    public void start(FeatureLevel level) {
+    /** Starts archiving as soon as there is a backup to continue. */
+    public void start() {
         thread.execute(() -> {
             try {
                 while (!thread.isShutdown()) {
-                    pause(level.allows(FeatureLevel.DISASTER_RECOVERY) ? archiveUntilFailure(level) : PERIOD);
+                    pause(archiveUntilFailure());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -94,12 +93,12 @@ public final class LogArchiver implements AutoCloseable {
     }
 
     /** Returns the pause before the next attempt. */
-    private Duration archiveUntilFailure(FeatureLevel level) throws InterruptedException {
+    private Duration archiveUntilFailure() throws InterruptedException {
         try {
             if (directory.backups().isEmpty() && directory.archives().isEmpty()) {
                 return PERIOD;
             }
-            try (var log = open(level);
+            try (var log = open();
                     var follower = new LogFollower(log, source, Poller.SYSTEM)) {
                 archive(log, follower);
             }
@@ -124,7 +123,7 @@ public final class LogArchiver implements AutoCloseable {
         return RETRY_PAUSE;
     }
 
-    private ArchiveLog open(FeatureLevel level) throws IOException {
+    private ArchiveLog open() throws IOException {
         var guard = new FreeSpaceGuard(
                 directory.path().toFile()::getUsableSpace,
                 settings.minFreeBytes() + writer.reservedBytes(directory.path()),
@@ -137,9 +136,7 @@ public final class LogArchiver implements AutoCloseable {
             }
         }
         guard.beforeWrite(1); // Each attempt on a full disk would leave another directory.
-        var path = level.allows(FeatureLevel.VERIFIED_COPIES)
-                ? directory.newArchive(wall.instant(), UUID.randomUUID())
-                : directory.plainArchive();
+        var path = directory.newArchive(wall.instant(), UUID.randomUUID());
         var backup = directory.backups().stream()
                 .findFirst()
                 .filter(newest -> newest.metadata().taken().isAfter(sameHistorySince));

@@ -9,7 +9,6 @@ import io.quorummq.control.recovery.LogShipper;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.control.site.SiteCommand;
 import io.quorummq.core.Audit;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.replication.ReplicationSettings;
@@ -94,9 +93,7 @@ record PrimaryCommands(
         if (id != null && files.state().seal() == null) {
             layout.current().requireNoRunningSplit();
         }
-        var call = Call.of(
-                ShardSeal.STEP,
-                new SiteCommand.Seal(id, level.allows(FeatureLevel.REDELIVERED_FLAG) ? request.loss() : null));
+        var call = Call.of(ShardSeal.STEP, new SiteCommand.Seal(id, request.loss()));
         if (!step(0, call).get()) {
             return false;
         }

@@ -26,7 +26,6 @@ import io.quorummq.control.site.SiteRole;
 import io.quorummq.control.site.SiteState;
 import io.quorummq.control.site.SiteStatus;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.LeaderFiles;
@@ -158,10 +157,6 @@ public final class PrimarySite implements NodeService {
 
     private synchronized CompletableFuture<Empty> pair(PairRequest request, LeaderFiles leader)
             throws PeerRejectedException, IOException {
-        if (!commands.level().allows(FeatureLevel.DISASTER_RECOVERY)) {
-            throw new PeerRejectedException(
-                    "a standby needs feature level " + FeatureLevel.DISASTER_RECOVERY + ": upgrade all nodes first");
-        }
         if (isPaired(leader)) {
             throw new PeerRejectedException(
                     "the cluster already has a standby site: remove it first with 'quorummq standby remove'");
@@ -227,7 +222,7 @@ public final class PrimarySite implements NodeService {
             tracker.measure(commands.shipper());
         }
         // A replica that is catching up may show a pairing that has ended long ago.
-        if (isCurrent && commands.level().allows(FeatureLevel.VERIFIED_COPIES)) {
+        if (isCurrent) {
             tellRemovedStandby();
         }
     }

@@ -82,9 +82,7 @@ final class RelayPortServiceTest {
     }
 
     @Test
-    void leaderWithoutTheServiceIsToldApartFromOneThatIsDown() throws Exception {
-        assertThat(check()).isInstanceOf(RelayCheck.Unsupported.class);
-
+    void leaderThatIsDownGivesNoResponse() throws Exception {
         opened.pop().close();
 
         assertThat(check()).isInstanceOf(RelayCheck.NoResponse.class);

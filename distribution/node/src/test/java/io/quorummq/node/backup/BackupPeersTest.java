@@ -7,7 +7,6 @@ import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.control.protocol.ScheduledBackupStatus;
 import io.quorummq.control.protocol.ScheduledBackupStatus.State;
 import io.quorummq.control.protocol.ScheduledBackupStatus.TimeSpan;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.identity.Member;
 import java.io.IOException;
 import java.time.Instant;
@@ -29,21 +28,11 @@ final class BackupPeersTest {
 
     @Test
     void backupOfASilentNodeStillCounts() {
-        var peers = peers(FeatureLevel.LATEST);
+        var peers = new BackupPeers("n2", () -> NODES, (node, service, request, limit) -> response);
         assertThat(peers.ask()).isEqualTo(Map.of("n1", READY));
 
         response = CompletableFuture.failedFuture(new IOException("connection refused"));
 
         assertThat(peers.ask()).isEqualTo(Map.of("n1", new ScheduledBackupStatus(State.UNAVAILABLE, READY.newest())));
-    }
-
-    @Test
-    void nodesOfAnEarlierVersionAreNotAsked() {
-        assertThat(peers(needed -> needed < FeatureLevel.SCHEDULED_BACKUPS).ask())
-                .isEmpty();
-    }
-
-    private BackupPeers peers(FeatureLevel level) {
-        return new BackupPeers("n2", () -> NODES, level, (node, service, request, limit) -> response);
     }
 }

@@ -13,7 +13,6 @@ import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.core.Audit;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.artemis.configuration.SettingsDiff;
@@ -36,22 +35,15 @@ final class ConfigCommandHandler {
 
     private final NodeSettings settings;
     private final ConfigBroadcast cluster;
-    private final FeatureLevel level;
     private final InstantSource wall;
     private final FutureExecutor worker;
 
     /** A change that all nodes and shards have examined. */
     private record Proposal(ConfigRevision current, String xml, SettingsDiff diff, ConfigReport report) {}
 
-    ConfigCommandHandler(
-            NodeSettings settings,
-            ConfigBroadcast cluster,
-            FeatureLevel level,
-            InstantSource wall,
-            FutureExecutor worker) {
+    ConfigCommandHandler(NodeSettings settings, ConfigBroadcast cluster, InstantSource wall, FutureExecutor worker) {
         this.settings = settings;
         this.cluster = cluster;
-        this.level = level;
         this.wall = wall;
         this.worker = worker;
     }
@@ -105,11 +97,6 @@ final class ConfigCommandHandler {
 
     private CompletableFuture<Proposal> propose(String text, String origin, LeaderContext leader)
             throws PeerRejectedException, IOException {
-        if (!level.allows(FeatureLevel.LIVE_CONFIGURATION)) {
-            throw new PeerRejectedException("live configuration requires support on every node of the cluster: upgrade"
-                    + " all nodes to this version first; 'quorummq cluster status' lists the older nodes");
-        }
-
         var document = parse(text);
         var xml = document.liveSettings().text();
         var bytes = xml.getBytes(UTF_8).length;

@@ -6,7 +6,6 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.peer.PeerClient;
@@ -32,7 +31,6 @@ public final class LiveConfiguration implements NodeService {
             ReplicatedRevision revisions,
             NodeSettings settings,
             ReplicatedLayout layout,
-            FeatureLevel level,
             Shards shards,
             PeerClient peers,
             InstantSource wall,
@@ -43,7 +41,7 @@ public final class LiveConfiguration implements NodeService {
         threads = scheduler.newPool("configuration", THREADS_MAX, Integer.MAX_VALUE);
         var worker = new FutureExecutor(threads);
         operators = new ConfigCommandHandler(
-                settings, new ConfigBroadcast(self, shards, layout, peers, scheduler), level, wall, worker);
+                settings, new ConfigBroadcast(self, shards, layout, peers, scheduler), wall, worker);
         validator = new NodeValidator(revisions, settings, worker, scheduler);
         deployer = new ShardDeployer(revisions, shards, settings, worker);
     }

@@ -52,10 +52,7 @@ public record AccessMigration(
             return;
         }
         try {
-            // Every release that has roles understands that of the administrator.
-            if (level.allows(FeatureLevel.ROLES)) {
-                storeSubstitute(leader.get().files(), rules.get());
-            }
+            storeSubstitute(leader.get().files(), rules.get());
             if (level.allows(FeatureLevel.NAMED_ACCESS)) {
                 storeFullAccess(leader.get().files(), rules.get());
             }

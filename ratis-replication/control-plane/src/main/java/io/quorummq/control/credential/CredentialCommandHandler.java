@@ -3,7 +3,6 @@ package io.quorummq.control.credential;
 
 import io.quorummq.control.layout.MetadataPropagation;
 import io.quorummq.control.metadata.ClusterCredentials;
-import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.AddCredentialRequest;
 import io.quorummq.control.protocol.AdminRequests.AddTenantCredentialRequest;
@@ -37,18 +36,14 @@ import org.jspecify.annotations.Nullable;
  * command was rejected and had no effect.
  */
 public final class CredentialCommandHandler implements NodeService {
-
     private final ClusterCredentials credentials;
-    private final ReplicatedFeatureLevel level;
+    private final FeatureLevel level;
     private final LoginMoveCheck moves;
     private final MetadataPropagation propagation;
     private final SecureRandom random = new SecureRandom();
 
     public CredentialCommandHandler(
-            ClusterCredentials credentials,
-            ReplicatedFeatureLevel level,
-            LoginMoveCheck moves,
-            MetadataPropagation propagation) {
+            ClusterCredentials credentials, FeatureLevel level, LoginMoveCheck moves, MetadataPropagation propagation) {
         this.propagation = propagation;
         this.moves = moves;
         this.credentials = credentials;
@@ -91,7 +86,6 @@ public final class CredentialCommandHandler implements NodeService {
             if (!exists(added.tenant(), context)) {
                 throw CredentialException.noTenant(added.tenant());
             }
-            requireLevelFor(near);
             return credentials.with(
                     added.withNear(Objects.requireNonNullElse(near, ""), named -> exists(named, context)));
         });
@@ -101,8 +95,6 @@ public final class CredentialCommandHandler implements NodeService {
             throws PeerRejectedException, IOException {
         var change = CredentialChange.of(request);
         return write(context, request.secretId() + describe(change), () -> {
-            requireLevel();
-            requireLevelFor(change.near());
             requireLevelForKey(change.newKey());
             requireAssignable(change.roles());
             return credentials.changed(
@@ -171,20 +163,10 @@ public final class CredentialCommandHandler implements NodeService {
         }
     }
 
-    private void requireLevel() throws PeerRejectedException {
-        requireLevel(FeatureLevel.ROLES, "roles and a second key require");
-    }
-
     private void requireLevel(int needed, String subjectAndVerb) throws PeerRejectedException {
         if (!level.allows(needed)) {
             throw new PeerRejectedException(subjectAndVerb + " support on every node of the cluster: upgrade all nodes"
                     + " to this version first; 'quorummq cluster status' lists the older nodes");
-        }
-    }
-
-    private void requireLevelFor(@Nullable String near) throws PeerRejectedException {
-        if (near != null && !near.isEmpty()) {
-            requireLevel(FeatureLevel.SPREAD, "--near requires");
         }
     }
 
@@ -204,10 +186,6 @@ public final class CredentialCommandHandler implements NodeService {
                         + " is not built in, and there are no <security-settings>; allowed: "
                         + String.join(", ", Credential.VIEWER, Credential.FULL_ACCESS, Credential.ADMINISTRATOR));
             }
-        }
-        requireLevel();
-        if (roles.stream().anyMatch(AddressRole::isOne)) {
-            requireLevel(FeatureLevel.ADDRESS_ROLES, "address roles (--send and --consume) require");
         }
         if (roles.contains(Credential.VIEWER) || roles.contains(Credential.FULL_ACCESS)) {
             requireLevel(FeatureLevel.NAMED_ACCESS, "the roles " + roles + " require");

@@ -10,7 +10,6 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.ActiveBroker;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
@@ -18,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Rejects moving a login to another shard while its old shard has state that only this login can use. */
-public record LoginMoveCheck(Shards shards, ReplicatedLayout layout, FeatureLevel level) implements NodeService {
+public record LoginMoveCheck(Shards shards, ReplicatedLayout layout) implements NodeService {
 
     /** Responds with what the login would leave behind, or with an empty text. */
     private static final CommandType<CredentialRequest, String> DEPARTURE = CommandType.writing(
@@ -44,7 +43,7 @@ public record LoginMoveCheck(Shards shards, ReplicatedLayout layout, FeatureLeve
     /** Returns a future that fails with a {@link PeerRejectedException} if the change would leave state behind. */
     CompletableFuture<Void> verify(Credential before, Credential after) {
         var old = layout.current().shardServing(before);
-        if (old == layout.current().shardServing(after) || !level.allows(FeatureLevel.LOGIN_MOVE_CHECK)) {
+        if (old == layout.current().shardServing(after)) {
             return CompletableFuture.completedFuture(null);
         }
         return shards.execute(old, Call.of(DEPARTURE, new CredentialRequest(before.secretId())))

@@ -51,20 +51,14 @@ final class LeadershipTransfer {
         return queryStatus(successor)
                 .thenApply(shard -> state(shard, successor))
                 // A node that does not respond now will not be elected either.
-                .exceptionally(failure ->
-                        ErrorTexts.isTooOld(failure) ? ReplicaStatus.CANNOT_SERVE + ": " + failure.getMessage() : "")
+                .exceptionally(failure -> "")
                 .thenCompose(state -> ErrorTexts.cannotServe(state)
                         ? CompletableFuture.failedFuture(new PeerRejectedException(successor.label() + " " + state))
                         : handOver.apply(successor))
-                .thenCompose(elected -> awaitServing(successor, QUESTIONS_MAX, false));
+                .thenCompose(elected -> awaitServing(successor, QUESTIONS_MAX));
     }
 
-    /**
-     * A node of release 0.4.0 that steps down while it writes its status appears to be serving, so only two such
-     * responses in a row count.
-     */
-    private CompletableFuture<LeadershipTransferResponse> awaitServing(
-            Member successor, int questions, boolean seemedServing) {
+    private CompletableFuture<LeadershipTransferResponse> awaitServing(Member successor, int questions) {
         return queryStatus(successor)
                 .thenApply(shard -> Optional.of(shard))
                 .exceptionally(silent -> Optional.empty())
@@ -79,12 +73,12 @@ final class LeadershipTransfer {
                                         : answer.get().leader()));
                     }
                     if (leads.isPresent() && !ErrorTexts.isOpening(state(leads.get(), successor))) {
-                        return seemedServing ? result("") : awaitServing(successor, questions, true);
+                        return result("");
                     }
                     return questions == 1
                             ? result(successor.label()
                                     + " was elected but is not serving yet: see 'quorummq cluster status'")
-                            : later.get().thenCompose(paused -> awaitServing(successor, questions - 1, false));
+                            : later.get().thenCompose(paused -> awaitServing(successor, questions - 1));
                 });
     }
 

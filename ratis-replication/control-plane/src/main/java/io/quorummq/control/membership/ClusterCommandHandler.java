@@ -13,6 +13,7 @@ import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.replication.identity.AdmissionRecord;
+import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.identity.NodeLabel;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerClient;
@@ -30,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * was rejected and had no effect.
  */
 public final class ClusterCommandHandler implements NodeService {
-
     private static final Duration QUESTION_MAX = Duration.ofSeconds(2);
 
     private final String self;
@@ -41,9 +41,6 @@ public final class ClusterCommandHandler implements NodeService {
 
     /** The shards other than shard 0, whose replicas follow the changes of the nodes a moment later. */
     public interface DataShards {
-        /** Returns the largest number of nodes that the cluster can have at its feature level. */
-        int nodesMax();
-
         /** Records the zone of a new node, which is null for none. */
         CompletableFuture<?> prepareToAdd(String node, @Nullable String zone, LeaderFiles files)
                 throws PeerRejectedException;
@@ -84,9 +81,9 @@ public final class ClusterCommandHandler implements NodeService {
                 throw new PeerRejectedException("endpoint " + address + " is already used by node " + member.label());
             }
         }
-        if (members.size() >= dataShards.nodesMax()) {
+        if (members.size() >= ClusterConfiguration.NODES_MAX) {
             throw new PeerRejectedException(
-                    "the cluster has " + members.size() + " nodes; allowed: at most " + dataShards.nodesMax());
+                    "the cluster has " + members.size() + " nodes; allowed: at most " + ClusterConfiguration.NODES_MAX);
         }
         var prepared = dataShards.prepareToAdd(label, request.zone(), serving.files());
         return joinCoordinator
@@ -124,7 +121,6 @@ public final class ClusterCommandHandler implements NodeService {
 
     private CompletableFuture<Empty> remove(String label, LeaderContext serving)
             throws PeerRejectedException, IOException {
-
         var group = shard.raft().membership();
         var now = group.members();
         var gone = now.stream().filter(member -> member.label().equals(label)).findFirst();

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.metadata;
 
-import io.quorummq.control.protocol.ClusterFeatureLevels;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.service.PeriodicTask;
-import io.quorummq.replication.peer.PeerRejectedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -71,30 +69,6 @@ public final class FeatureLevelMonitor implements NodeService {
                         return null;
                     });
         }
-    }
-
-    /** Returns whether the level is in force, or every node that has not been removed supports it. */
-    public CompletableFuture<Boolean> isSupported(int needed) {
-        // A shard without a majority still lists the nodes that were removed.
-        return level.allows(needed)
-                ? CompletableFuture.completedFuture(true)
-                : status.get()
-                        .thenApply(now -> ClusterFeatureLevels.of(
-                                                now.level(), now.shards().get(0).replicas())
-                                        .highestCommonLevel()
-                                >= needed);
-    }
-
-    /** Raises the cluster to a {@linkplain #isSupported supported} level that the recovery of a lost shard needs. */
-    public CompletableFuture<Void> raiseForRecovery(int needed) {
-        if (level.allows(needed)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        LOG.info("Raising the cluster's feature level to {} in order to recover a shard", needed);
-        return leading.get()
-                .map(raise -> raise.apply(needed))
-                .orElseGet(() ->
-                        CompletableFuture.failedFuture(new PeerRejectedException("the leader has changed: try again")));
     }
 
     /**

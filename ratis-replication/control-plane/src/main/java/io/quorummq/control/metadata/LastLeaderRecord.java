@@ -2,7 +2,6 @@
 package io.quorummq.control.metadata;
 
 import io.quorummq.control.protocol.ClusterFeatureLevels;
-import io.quorummq.core.ErrorTexts;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -22,7 +21,7 @@ public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, 
      * Stored in a property that the first release parses as a number. A node of that release then fails to become the
      * leader and reports this text as the reason.
      */
-    private static final String TOO_OLD = ErrorTexts.TOO_OLD;
+    private static final String TOO_OLD = "this node's version is too old for its cluster";
 
     private static final String LEADER = "leader";
     private static final String HASH = "hash";
@@ -61,7 +60,7 @@ public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, 
                 "\n",
                 LEADER + "=" + label,
                 HASH + "=" + behaviour.hash(),
-                JOURNAL_FILE_BYTES + "=" + (level == ClusterFeatureLevels.FIRST_LEVEL ? journalFileBytes : TOO_OLD),
+                JOURNAL_FILE_BYTES + "=" + TOO_OLD,
                 JOURNAL_FILE_SIZE + "=" + journalFileBytes,
                 LEVEL + "=" + level,
                 foundingLevel == 0 ? "" : FOUNDING_LEVEL + "=" + foundingLevel + "\n");

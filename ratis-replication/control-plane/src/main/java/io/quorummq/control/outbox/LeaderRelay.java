@@ -4,18 +4,12 @@ package io.quorummq.control.outbox;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.util.concurrent.CompletableFuture;
 
 /** Passes an operator's command to the leader of the shard that it names. */
-record LeaderRelay(Shards shards, ReplicatedLayout layout, FeatureLevel level) {
-    <R> CompletableFuture<R> send(int neededLevel, int number, Call<R> call) throws PeerRejectedException {
-        if (!level.allows(neededLevel)) {
-            throw new PeerRejectedException("this command requires support on every node of the cluster: upgrade all"
-                    + " nodes to this version first; 'quorummq cluster status' lists the older nodes");
-        }
-
+record LeaderRelay(Shards shards, ReplicatedLayout layout) {
+    <R> CompletableFuture<R> send(int number, Call<R> call) throws PeerRejectedException {
         var count = layout.current().shardCount();
         if (number < 0 || number >= count) {
             throw new PeerRejectedException("there is no shard " + number + "; allowed: 0 to " + (count - 1));

@@ -14,7 +14,6 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -23,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Executes the commands that list the outboxes of all shards, and list and discard the messages of one. */
-public record OutboxCommandHandler(Shards shards, ReplicatedLayout layout, FeatureLevel level) implements NodeService {
+public record OutboxCommandHandler(Shards shards, ReplicatedLayout layout) implements NodeService {
 
     public static final CommandType<Empty, OutboxListing> OF_ONE_SHARD = CommandType.reading(
             "outboxes", Target.SHARD_LEADER, Empty.class, OutboxListing.class, Duration.ofSeconds(5));
@@ -64,7 +63,7 @@ public record OutboxCommandHandler(Shards shards, ReplicatedLayout layout, Featu
     }
 
     private <R> CompletableFuture<R> relay(int number, Call<R> call) throws PeerRejectedException {
-        return new LeaderRelay(shards, layout, level).send(FeatureLevel.OUTBOX_CONTROL, number, call);
+        return new LeaderRelay(shards, layout).send(number, call);
     }
 
     private static OutboxContents listMessages(ListRequest request, CommandContext context) {

@@ -7,7 +7,6 @@ import io.quorummq.control.shard.ActiveBroker;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.outbox.ShardTransport;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
@@ -30,11 +29,7 @@ import java.util.stream.Stream;
  * this node. Each request and response ends with its sender's shard and applied index, which the receiver records as a
  * {@linkplain ShardDependencies dependency}.
  */
-public record PeerShardTransport(Shards shards, ReplicatedLayout layout, FeatureLevel level, PeerClient peers)
-        implements NodeService {
-    /** Up to this size, a request of a link shares a stream with the others. */
-    private static final int BRIEF_BYTES_MAX = 64 << 10;
-
+public record PeerShardTransport(Shards shards, ReplicatedLayout layout, PeerClient peers) implements NodeService {
     /** A batch can always be sent again, so the limit is short enough to leave a frozen leader soon. */
     private static final Duration CALL_MIN = Duration.ofSeconds(5);
 
@@ -43,8 +38,6 @@ public record PeerShardTransport(Shards shards, ReplicatedLayout layout, Feature
 
     /** The peer services of an engine. */
     private enum Service {
-        /** The outboxes below feature level 5, whose messages have no stamp. */
-        PLAIN_OUTBOX("outbox"),
         OUTBOX("stamped-outbox"),
         LINK("link");
 
@@ -73,9 +66,7 @@ public record PeerShardTransport(Shards shards, ReplicatedLayout layout, Feature
 
             @Override
             public CompletableFuture<byte[]> send(int owner, byte[] batch) {
-                return level.allows(FeatureLevel.DISASTER_RECOVERY)
-                        ? call(sender, Service.OUTBOX, owner, batch)
-                        : call(Service.PLAIN_OUTBOX, owner, batch);
+                return call(sender, Service.OUTBOX, owner, batch);
             }
         });
     }
@@ -86,14 +77,11 @@ public record PeerShardTransport(Shards shards, ReplicatedLayout layout, Feature
 
     private CompletableFuture<byte[]> call(Service service, int number, byte[] request) {
         var limit = CALL_MIN.plusSeconds(request.length / BYTES_PER_EXTRA_SECOND);
-        var isBrief = service == Service.LINK && request.length <= BRIEF_BYTES_MAX;
         var shard = shards.find(number);
         var call = shard.flatMap(Shard::serving)
                 .map(leader -> receive(service, number, leader, request))
                 .or(() -> shard.flatMap(Shard::otherLeader)
-                        .map(leader -> isBrief
-                                ? peers.callBriefly(leader.peerAddress(), service.id, request, limit)
-                                : peers.call(leader.peerAddress(), service.id, request, limit)))
+                        .map(leader -> peers.call(leader.peerAddress(), service.id, request, limit)))
                 .orElseGet(() -> CompletableFuture.failedFuture(new PeerRejectedException("it has no leader")));
         return call.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(failure -> {
             var cause = FutureFailure.cause(failure);
@@ -104,9 +92,6 @@ public record PeerShardTransport(Shards shards, ReplicatedLayout layout, Feature
 
     private static CompletableFuture<byte[]> receive(Service service, int shard, LeaderContext leader, byte[] request) {
         var broker = leader.broker();
-        if (service == Service.PLAIN_OUTBOX) {
-            return broker.outboxes().receive(request);
-        }
         var receiver = new Endpoint(shard, leader.files());
         return CompletableFuture.completedFuture(request)
                 .thenApply(receiver::accept)

@@ -15,7 +15,6 @@ import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.remote.InDoubtBranch;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -27,8 +26,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** Reports on the remote consumers of the shards that this node leads, and lets an operator resolve a transaction branch that is in doubt. */
-public record RemoteConsumerService(String self, Shards shards, ReplicatedLayout layout, FeatureLevel level)
-        implements NodeService {
+public record RemoteConsumerService(String self, Shards shards, ReplicatedLayout layout) implements NodeService {
     private static final int WARNINGS_PER_SHARD_MAX = 10;
 
     private static final CommandType<BranchRequest, Empty> RESOLVE = CommandType.writing(
@@ -45,7 +43,7 @@ public record RemoteConsumerService(String self, Shards shards, ReplicatedLayout
 
     private CompletableFuture<Empty> relay(ResolveRequest request) throws PeerRejectedException {
         var call = Call.of(RESOLVE, new BranchRequest(request.branch(), request.outcome()));
-        return new LeaderRelay(shards, layout, level).send(FeatureLevel.REMOTE_CONSUMERS, request.shard(), call);
+        return new LeaderRelay(shards, layout).send(request.shard(), call);
     }
 
     private static CompletableFuture<Empty> resolve(BranchRequest request, CommandContext context) {

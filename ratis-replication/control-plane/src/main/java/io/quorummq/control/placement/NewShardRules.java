@@ -3,7 +3,6 @@ package io.quorummq.control.placement;
 
 import io.quorummq.control.layout.Layout;
 import io.quorummq.control.shard.Shard;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -14,12 +13,8 @@ import java.util.concurrent.CompletionException;
 public final class NewShardRules {
     private NewShardRules() {}
 
-    /** Rejects a new shard if the feature level, a running split or the number of shards rules it out. */
-    public static void requireAllowed(FeatureLevel level, Layout layout) throws PeerRejectedException {
-        if (!level.allows(FeatureLevel.SHARDS)) {
-            throw new PeerRejectedException("shards need feature level " + FeatureLevel.SHARDS
-                    + ": upgrade all nodes first, and see 'quorummq cluster status'");
-        }
+    /** Rejects a new shard if a running split or the number of shards rules it out. */
+    public static void requireAllowed(Layout layout) throws PeerRejectedException {
         layout.requireNoRunningSplit();
         if (layout.shardCount() >= ReplicationSettings.SHARDS_MAX) {
             throw new PeerRejectedException("the cluster has " + layout.shardCount() + " shards; allowed: at most "

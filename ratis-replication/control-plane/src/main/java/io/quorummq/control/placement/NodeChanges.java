@@ -5,9 +5,7 @@ import io.quorummq.control.layout.Layout;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.membership.ClusterCommandHandler;
 import io.quorummq.control.placement.planner.ClusterState;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.Scheduler;
-import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.time.Duration;
@@ -17,27 +15,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the placement of replicas consistent with the nodes that join and leave the cluster. */
-public record NodeChanges(
-        ReplicatedLayout layout, FeatureLevel level, PlacementCoordinator coordinator, Scheduler scheduler)
+public record NodeChanges(ReplicatedLayout layout, PlacementCoordinator coordinator, Scheduler scheduler)
         implements ClusterCommandHandler.DataShards {
-    /** Earlier versions cannot read a list of more nodes. */
-    private static final int NODES_MAX_BEFORE_PLACEMENT = 9;
-
     private static final Duration REMOVAL_MAX = Duration.ofSeconds(60);
     private static final Duration POLL_PERIOD = Duration.ofMillis(200);
-
-    @Override
-    public int nodesMax() {
-        return level.allows(FeatureLevel.PLACEMENT) ? ClusterConfiguration.NODES_MAX : NODES_MAX_BEFORE_PLACEMENT;
-    }
 
     @Override
     public CompletableFuture<?> prepareToAdd(String node, @Nullable String zoneName, LeaderFiles files)
             throws PeerRejectedException {
         var zone = PlacementCommandHandler.checkedZone(zoneName);
-        if (zone.isPresent()) {
-            PlacementCommandHandler.requireLevel(level);
-        }
         return layout.update(
                 files, now -> now.withPolicy(policy -> policy.without(node).withZone(node, zone)));
     }

@@ -18,7 +18,6 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.replication.identity.ClusterConfiguration;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -41,7 +40,6 @@ import org.slf4j.LoggerFactory;
 public record PlacementCommandHandler(
         Shard metadata,
         ReplicatedLayout layout,
-        FeatureLevel level,
         PlacementCoordinator coordinator,
         Function<Layout, AutoSplitStatus> autoSplit)
         implements NodeService {
@@ -65,10 +63,7 @@ public record PlacementCommandHandler(
     @Override
     public List<CommandHandler<?, ?>> commands() {
         return List.of(
-                CommandHandler.of(AdminCommands.PLAN, (request, context) -> {
-                    requireLevel(level);
-                    return status();
-                }),
+                CommandHandler.of(AdminCommands.PLAN, (request, context) -> status()),
                 changing(AdminCommands.COPIES, PlacementCommandHandler::copies),
                 changing(AdminCommands.ZONE, this::zone),
                 changing(AdminCommands.DRAIN, this::drain),
@@ -92,7 +87,6 @@ public record PlacementCommandHandler(
     private <Q extends Record> CommandHandler<Q, PlacementStatus> changing(
             CommandType<Q, PlacementStatus> type, PolicyChange<Q> handler) {
         return CommandHandler.of(type, (request, context) -> {
-            requireLevel(level);
             var change = handler.of(request);
             return layout.update(context.files(), now -> now.withPolicy(change)).thenCompose(stored -> {
                 LOG.info(
@@ -110,13 +104,6 @@ public record PlacementCommandHandler(
                 .assess()
                 .thenApply(assessed -> assessed.status()
                         .withAutoSplit(autoSplit.apply(assessed.survey().layout())));
-    }
-
-    static void requireLevel(FeatureLevel level) throws PeerRejectedException {
-        if (!level.allows(FeatureLevel.PLACEMENT)) {
-            throw new PeerRejectedException("the placement of replicas needs feature level " + FeatureLevel.PLACEMENT
-                    + ": upgrade all nodes first, and see 'quorummq cluster status'");
-        }
     }
 
     private static UnaryOperator<PlacementPolicy> copies(CopiesRequest request) throws PeerRejectedException {

@@ -10,7 +10,6 @@ import io.quorummq.control.protocol.ShardAddedResponse;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.peer.PeerRejectedException;
 import java.util.List;
@@ -24,7 +23,6 @@ public final class ShardCommandHandler implements NodeService {
 
     private final Shards shards;
     private final ReplicatedLayout layout;
-    private final FeatureLevel level;
     private final NewShardCheck newShardCheck;
     private final FounderProvider founderProvider;
     private final MetadataPropagation propagation;
@@ -33,7 +31,6 @@ public final class ShardCommandHandler implements NodeService {
     public ShardCommandHandler(
             Shards shards,
             ReplicatedLayout layout,
-            FeatureLevel level,
             NewShardCheck newShardCheck,
             FounderProvider founderProvider,
             MetadataPropagation propagation,
@@ -41,7 +38,6 @@ public final class ShardCommandHandler implements NodeService {
         this.balancer = balancer;
         this.shards = shards;
         this.layout = layout;
-        this.level = level;
         this.newShardCheck = newShardCheck;
         this.founderProvider = founderProvider;
         this.propagation = propagation;
@@ -57,7 +53,7 @@ public final class ShardCommandHandler implements NodeService {
 
     private CompletableFuture<ShardAddedResponse> add(LeaderFiles files) throws PeerRejectedException {
         var planned = layout.current();
-        NewShardRules.requireAllowed(level, planned);
+        NewShardRules.requireAllowed(planned);
         var number = planned.shardCount();
         return founderProvider
                 .foundersFor(0)

@@ -19,7 +19,7 @@ import java.util.function.IntPredicate;
 public record ClusterFeatureLevels(int inForce, Map<String, Integer> nodes) {
     public static final int UNKNOWN = -1;
 
-    /** The feature level of a cluster that may contain nodes without support for feature levels. */
+    /** The level of data that records none, and of a replica that has not read its data yet. */
     public static final int FIRST_LEVEL = 1;
 
     /** Makes a defensive copy of the map. */

@@ -5,9 +5,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
-import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorummq.core.ErrorTexts;
 import io.quorummq.replication.peer.ClusterIds;
@@ -27,7 +25,7 @@ public record ClusterStatus(
         String cluster,
         List<ShardStatus> shards,
         List<String> warnings,
-        @JsonSetter(nulls = Nulls.SET) int level,
+        int level,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StandbyLag standby) {
     /** The value of an index or a lag that is not known. */
     public static final long UNKNOWN = -1;
@@ -145,7 +143,7 @@ public record ClusterStatus(
                     null);
         }
 
-        /** The members of the machine are beside those of the replica, and earlier versions leave them out. */
+        /** The members of the machine are beside those of the replica. */
         @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
         static ReplicaStatus of(JsonNode json) {
             return new ReplicaStatus(
@@ -161,7 +159,7 @@ public record ClusterStatus(
                             ? json.get("clockAheadSeconds").asDouble()
                             : null,
                     JsonMembers.text(json, "state"),
-                    json.path("level").asInt(ClusterFeatureLevels.FIRST_LEVEL),
+                    Math.toIntExact(JsonMembers.number(json, "level")),
                     MachineInfo.of(json));
         }
 
@@ -204,9 +202,8 @@ public record ClusterStatus(
         }
     }
 
-    /** Makes defensive copies of the lists. Nodes of the first release report no level. */
+    /** Makes defensive copies of the lists. */
     public ClusterStatus {
-        level = level == 0 ? ClusterFeatureLevels.FIRST_LEVEL : level;
         shards = List.copyOf(shards);
         warnings = List.copyOf(warnings);
     }

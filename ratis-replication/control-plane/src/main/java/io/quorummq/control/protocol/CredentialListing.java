@@ -3,22 +3,20 @@ package io.quorummq.control.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.tenant.TenantName;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The response that lists all credentials of the cluster, in order. */
 public record CredentialListing(@JsonProperty("credentials") List<Entry> entries) {
-    /** One credential. Full access is sent as no roles, which earlier releases understand. */
+    /** One credential. Full access is sent as no roles, as release 0.5.0 expects. */
     public record Entry(
             String secretId,
             String secretKey,
             @Nullable String olderKey,
             @Nullable List<String> roles,
-            @Nullable String tenant,
+            String tenant,
             Optional<String> near,
             Optional<String> nearTenant) {
         private static Entry of(Credential credential) {
@@ -39,7 +37,7 @@ public record CredentialListing(@JsonProperty("credentials") List<Entry> entries
                             secretKey,
                             olderKey,
                             roles == null ? Set.of(Credential.FULL_ACCESS) : Set.copyOf(roles))
-                    .withTenant(Objects.requireNonNullElse(tenant, TenantName.DEFAULT.value()))
+                    .withTenant(tenant)
                     .withNear(near.orElse(""), named -> nearTenant.equals(Optional.of(named.value())));
         }
 

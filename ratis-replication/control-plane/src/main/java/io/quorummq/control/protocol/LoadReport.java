@@ -2,7 +2,6 @@
 package io.quorummq.control.protocol;
 
 import java.util.List;
-import java.util.Optional;
 
 /**
  * What a node tells the leader of shard 0 about its load. Percentages and rates cover the time since the previous report.
@@ -19,10 +18,9 @@ public record LoadReport(
      *
      * @param queues the count that {@code queuesMax} limits
      * @param rate the messages that are enqueued or acknowledged per second
-     * @param bytes the size of the stored messages, which older nodes do not report
+     * @param bytes the size of the stored messages
      */
-    public record ShardLoad(
-            int shard, long queues, long queuesMax, long connections, long rate, Optional<Long> bytes) {}
+    public record ShardLoad(int shard, long queues, long queuesMax, long connections, long rate, long bytes) {}
 
     public LoadReport {
         shards = List.copyOf(shards);

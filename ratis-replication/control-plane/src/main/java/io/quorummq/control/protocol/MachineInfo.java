@@ -10,21 +10,20 @@ import org.jspecify.annotations.Nullable;
  * Information that a node reports about its machine for the cluster status.
  *
  * @param console the URL of the node's web console; empty if the console is not available
- * @param memory null if the node runs a version that does not report it
- * @param version the node's version of QuorumMQ; null if the node does not report it
+ * @param version the node's version of QuorumMQ
  * @param backupAgeSeconds the time since the start of the cluster's newest scheduled backup; null if the node knows of
- *     none, or does not report it
+ *     none
  */
 public record MachineInfo(
         long diskFreeBytes,
         long diskTotalBytes,
         String console,
-        @JsonUnwrapped @Nullable MemoryStatus memory,
+        @JsonUnwrapped MemoryStatus memory,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String version,
+        String version,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long backupAgeSeconds) {
-    /** Parses the information. Returns null for a node that did not respond or runs the first release. */
+    /** Parses the information. Returns null for a node that did not respond. */
     static @Nullable MachineInfo of(JsonNode json) {
         return json.has("console")
                 ? new MachineInfo(
@@ -32,7 +31,7 @@ public record MachineInfo(
                         JsonMembers.number(json, "diskTotalBytes"),
                         JsonMembers.text(json, "console"),
                         MemoryStatus.of(json),
-                        json.path("version").textValue(),
+                        JsonMembers.text(json, "version"),
                         json.hasNonNull("backupAgeSeconds") ? JsonMembers.number(json, "backupAgeSeconds") : null)
                 : null;
     }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorummq.core.memory.MemoryAlarm;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The heap usage of a node and the state of its memory alarm.
@@ -22,13 +21,10 @@ public record MemoryStatus(
                 alarm.liveBytes(), alarm.heapBytes(), alarm.state().name().toLowerCase(Locale.ROOT));
     }
 
-    /** Parses the status. Returns null for a node whose version does not report its memory. */
-    static @Nullable MemoryStatus of(JsonNode json) {
-        return json.has("memoryAlarm")
-                ? new MemoryStatus(
-                        JsonMembers.number(json, "heapLiveBytes"),
-                        JsonMembers.number(json, "heapMaxBytes"),
-                        JsonMembers.text(json, "memoryAlarm"))
-                : null;
+    static MemoryStatus of(JsonNode json) {
+        return new MemoryStatus(
+                JsonMembers.number(json, "heapLiveBytes"),
+                JsonMembers.number(json, "heapMaxBytes"),
+                JsonMembers.text(json, "memoryAlarm"));
     }
 }

@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.ErrorDetails;
-import io.quorummq.core.ErrorTexts;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param statistics the usage of the tenants' parts that the sender owns, if it was requested
  * @param rejection why the sender rejects a change of a tenant, which is error 4000/10110 for the client
- * @param details the {@linkplain ErrorDetails#members details} of that error, or nothing from an older node
+ * @param details the {@linkplain ErrorDetails#members details} of that error, or nothing if the sender had another error
  */
 public record TenantListing(
         List<Tenant> records,
@@ -47,22 +45,20 @@ public record TenantListing(
     }
 
     /** Returns the response of a shard that rejects a change of a tenant. */
-    public static TenantListing rejecting(CmqException error, FeatureLevel level) {
-        var hasDetails = error.error() == CmqError.PARAMETERS_ERROR && level.allows(FeatureLevel.ERROR_KINDS);
+    public static TenantListing rejecting(CmqException error) {
         return new TenantListing(
                 List.of(),
                 List.of(),
                 error.details().text(),
-                hasDetails ? error.details().members() : Map.of());
+                error.error() == CmqError.PARAMETERS_ERROR ? error.details().members() : Map.of());
     }
 
     /** Returns this listing, or throws {@link CmqException} if it is a rejection. */
     public TenantListing orThrow() {
         if (rejection != null) {
             var text = rejection;
-            var error = CmqError.PARAMETERS_ERROR;
             throw new CmqException(ErrorDetails.of(text, details)
-                    .orElseGet(() -> ErrorTexts.parse(error.code(), error.moduleCode(), text)));
+                    .orElseGet(() -> ErrorDetails.ofText(CmqError.PARAMETERS_ERROR, text)));
         }
         return this;
     }

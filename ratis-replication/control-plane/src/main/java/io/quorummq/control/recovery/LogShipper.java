@@ -7,7 +7,6 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Futures;
 import io.quorummq.core.thread.Scheduler;
@@ -39,7 +38,6 @@ public final class LogShipper implements NodeService {
 
     private final Shards shards;
     private final ReplicatedLayout layout;
-    private final FeatureLevel level;
     private final PeerClient peers;
     private final Scheduler scheduler;
     private final long retainedBytes;
@@ -51,15 +49,9 @@ public final class LogShipper implements NodeService {
      * @param retainedBytes the size up to which a replica of this node retains its log for a reader
      */
     public LogShipper(
-            Shards shards,
-            ReplicatedLayout layout,
-            FeatureLevel level,
-            PeerClient peers,
-            Scheduler scheduler,
-            long retainedBytes) {
+            Shards shards, ReplicatedLayout layout, PeerClient peers, Scheduler scheduler, long retainedBytes) {
         this.shards = shards;
         this.layout = layout;
-        this.level = level;
         this.peers = peers;
         this.scheduler = scheduler;
         this.retainedBytes = retainedBytes;
@@ -90,7 +82,7 @@ public final class LogShipper implements NodeService {
 
     /** A shard that is unavailable only makes the batch incomplete. */
     private CompletableFuture<LogBatch> read(String reader, List<Long> indexes, List<Long> lastWrites, int bytesMax) {
-        var verifies = lastWrites.size() == indexes.size() && level.allows(FeatureLevel.VERIFIED_COPIES);
+        var verifies = lastWrites.size() == indexes.size();
         var parts = IntStream.range(0, indexes.size())
                 .mapToObj(shard -> indexes.get(shard) == ArchivePosition.ABSENT
                         ? CompletableFuture.completedFuture(new ShardTail(LogBatch.missing(shard), 0))

@@ -3,11 +3,8 @@ package io.quorummq.control.recovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.control.service.NodeService;
-import io.quorummq.control.service.PeriodicTask;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.message.ShardIds;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.leadership.LeaderFiles;
@@ -26,23 +23,21 @@ import org.slf4j.LoggerFactory;
  * the cluster ID or the generation, which together identify a history. A replicated file has the ID of the current history, and
  * of the last one that began with a loss.
  */
-public record ShardHistory(Shards shards, FeatureLevel level) implements NodeService {
+public record ShardHistory(Shards shards) {
     private static final Logger LOG = LoggerFactory.getLogger(ShardHistory.class);
     private static final FileName FILE = new FileName("cluster/history");
     private static final FileName FIRST_ID = new FileName("cluster/first-id");
     private static final long NO_LOSS = 0;
 
     /** Records the current history, and returns the ID of the last loss, or 0 if none is known. */
-    public static long lastLoss(LeaderFiles files, UUID cluster, FeatureLevel level) throws IOException {
+    public static long lastLoss(LeaderFiles files, UUID cluster) throws IOException {
         var current = idOf(files, cluster);
         var stored = files.readAll(FILE);
         if (stored.isPresent() && stored.get().getLong() == current) {
             return stored.get().getLong();
         }
         var loss = stored.isPresent() ? current : NO_LOSS;
-        if (stored.isPresent() || level.allows(FeatureLevel.REDELIVERED_FLAG)) {
-            write(files, FILE, current, loss);
-        }
+        write(files, FILE, current, loss);
         return loss;
     }
 
@@ -70,9 +65,7 @@ public record ShardHistory(Shards shards, FeatureLevel level) implements NodeSer
             return stored.get().getLong();
         }
         var first = ShardIds.above(generation.storageIdFloor(now), shard.number());
-        if (level.allows(FeatureLevel.VERIFIED_COPIES)) {
-            write(files, FIRST_ID, history, first);
-        }
+        write(files, FIRST_ID, history, first);
         return first;
     }
 
@@ -100,25 +93,6 @@ public record ShardHistory(Shards shards, FeatureLevel level) implements NodeSer
         var file = files.find(FILE);
         if (file.isPresent()) {
             file.get().delete();
-        }
-    }
-
-    @Override
-    public List<PeriodicTask> periodicTasks() {
-        return List.of(new PeriodicTask("record shard histories", this::recordMissing));
-    }
-
-    /** Covers the leaders that started before the feature level was raised. */
-    private void recordMissing() {
-        for (var shard : shards.all()) {
-            var leader = shard.serving();
-            try {
-                if (leader.isPresent() && leader.get().files().find(FILE).isEmpty()) {
-                    var unused = lastLoss(leader.get().files(), shard.cluster(), level);
-                }
-            } catch (IOException fenced) {
-                LOG.debug("Failed to record the history of shard {}; its next leader will", shard.number(), fenced);
-            }
         }
     }
 }

@@ -7,7 +7,6 @@ import io.quorummq.control.layout.MetadataPropagation;
 import io.quorummq.control.layout.ReplicaMove;
 import io.quorummq.control.layout.ReplicatedLayout;
 import io.quorummq.control.layout.ShardRecovery;
-import io.quorummq.control.metadata.FeatureLevelMonitor;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.RecoverRequest;
 import io.quorummq.control.protocol.Call;
@@ -19,7 +18,6 @@ import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.DataDirectory;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.thread.Futures;
@@ -73,7 +71,6 @@ public final class ShardRecoveryHandler implements NodeService {
     private final DataDirectory data;
     private final Shards shards;
     private final ReplicatedLayout layout;
-    private final FeatureLevelMonitor levels;
     private final MetadataPropagation propagation;
     private final PeerClient peers;
     private final FutureExecutor disk;
@@ -100,7 +97,6 @@ public final class ShardRecoveryHandler implements NodeService {
             DataDirectory data,
             Shards shards,
             ReplicatedLayout layout,
-            FeatureLevelMonitor levels,
             MetadataPropagation propagation,
             PeerClient peers,
             Scheduler scheduler) {
@@ -108,7 +104,6 @@ public final class ShardRecoveryHandler implements NodeService {
         this.data = data;
         this.shards = shards;
         this.layout = layout;
-        this.levels = levels;
         this.propagation = propagation;
         this.peers = peers;
         disk = new FutureExecutor(scheduler.newPool("shard-recovery", 2, WAITING_MAX));
@@ -170,13 +165,7 @@ public final class ShardRecoveryHandler implements NodeService {
                     + ". If shard 0 has lost its majority, use 'quorummq backup --offline'");
         }
         var local = shards.metadata().requireMember(request.node());
-        return levels.isSupported(FeatureLevel.DISASTER_RECOVERY).thenCompose(isSupported -> {
-            if (!isSupported) {
-                throw rejection("recovering a shard needs feature level " + FeatureLevel.DISASTER_RECOVERY
-                        + ": upgrade the running nodes, and remove the lost ones with 'quorummq cluster remove'");
-            }
-            return recover(request, now.dataShard(number), local, files);
-        });
+        return recover(request, now.dataShard(number), local, files);
     }
 
     private CompletableFuture<RecoveryPlan> recover(
@@ -206,8 +195,7 @@ public final class ShardRecoveryHandler implements NodeService {
                         lost);
                 return request.isDryRun()
                         ? CompletableFuture.completedFuture(plan)
-                        : levels.raiseForRecovery(FeatureLevel.DISASTER_RECOVERY)
-                                .thenCompose(raised -> record(request, listed, chosen.getKey(), plan, files));
+                        : record(request, listed, chosen.getKey(), plan, files);
             });
         });
     }

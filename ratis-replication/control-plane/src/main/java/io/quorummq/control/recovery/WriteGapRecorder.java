@@ -4,7 +4,6 @@ package io.quorummq.control.recovery;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.control.shard.Shard;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.replication.archive.WriteGaps;
 import io.quorummq.replication.leadership.LeaderFiles;
@@ -18,9 +17,9 @@ public final class WriteGapRecorder {
      * Records the time since the last write. Must precede all other writes of a leader, so that none of them is committed if this
      * one fails.
      */
-    public static void recordNewLeader(LeaderFiles files, Shard shard, FeatureLevel level) throws IOException {
+    public static void recordNewLeader(LeaderFiles files, Shard shard) throws IOException {
         var lastWrite = shard.state().store().clockMillis();
-        if (hasBegun(shard) || (lastWrite > 0 && level.allows(FeatureLevel.VERIFIED_COPIES))) {
+        if (hasBegun(shard) || lastWrite > 0) {
             record(files, shard, lastWrite);
         }
     }

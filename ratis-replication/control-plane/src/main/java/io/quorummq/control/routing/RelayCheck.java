@@ -11,7 +11,4 @@ sealed interface RelayCheck {
 
     /** The leader does not respond on its peer port either, so it has probably failed. */
     record NoResponse(String reason) implements RelayCheck {}
-
-    /** The leader runs a version that has no relay port. */
-    record Unsupported() implements RelayCheck {}
 }

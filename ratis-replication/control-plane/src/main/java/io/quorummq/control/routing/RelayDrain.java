@@ -8,17 +8,15 @@ import io.quorummq.control.protocol.Target;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.gateway.Gateway;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Ends the connections that this node relays when it stops. A relay does not decode the protocols, so it asks each
  * leader to drain them, and passes on the last responses.
  */
-public record RelayDrain(String self, Gateway gateway, Shards shards, FeatureLevel level) implements NodeService {
+public record RelayDrain(String self, Gateway gateway, Shards shards) implements NodeService {
     private static final CommandType<StoppingNode, Empty> DRAIN = CommandType.writing(
             "drain-relayed", Target.SHARD_LEADER, StoppingNode.class, Empty.class, Duration.ofSeconds(10));
 
@@ -34,8 +32,6 @@ public record RelayDrain(String self, Gateway gateway, Shards shards, FeatureLev
 
     @Override
     public void close() {
-        gateway.drainRelays(shard -> level.allows(FeatureLevel.RELAY_DRAIN)
-                ? shards.execute(shard, Call.of(DRAIN, new StoppingNode(self)))
-                : CompletableFuture.failedFuture(new IllegalStateException("the feature level is too low")));
+        gateway.drainRelays(shard -> shards.execute(shard, Call.of(DRAIN, new StoppingNode(self))));
     }
 }

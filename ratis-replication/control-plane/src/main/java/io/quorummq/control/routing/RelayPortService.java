@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.Shard;
-import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.RelaySettings;
 import io.quorummq.core.artemis.gateway.Route;
@@ -14,7 +13,6 @@ import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.ConnectProbe;
 import io.quorummq.replication.peer.NodeAddress;
 import io.quorummq.replication.peer.PeerClient;
-import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.replication.peer.PeerService;
 import java.time.Duration;
 import java.util.Optional;
@@ -108,8 +106,6 @@ public final class RelayPortService implements PeerService, NodeService, RelayCh
 
     private static RelayCheck failed(Member leader, Throwable failure) {
         var reason = String.valueOf(failure.getMessage());
-        return failure instanceof PeerRejectedException rejection && rejection.kind() == ErrorKind.UNKNOWN_SERVICE
-                ? new RelayCheck.Unsupported()
-                : new RelayCheck.NoResponse("the leader " + leader.label() + " did not name its relay port: " + reason);
+        return new RelayCheck.NoResponse("the leader " + leader.label() + " did not name its relay port: " + reason);
     }
 }

@@ -151,8 +151,6 @@ final class RoutePolicy {
                 if (!isRelaying) {
                     fail(noResponse.reason(), FAILING_MAX, now);
                 }
-            } else {
-                close("the leader " + leader.label() + " runs a version without a relay port; upgrade it");
             }
         }
 

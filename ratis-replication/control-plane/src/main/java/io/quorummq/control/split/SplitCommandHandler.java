@@ -24,7 +24,6 @@ import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.TenantName;
@@ -47,7 +46,6 @@ import org.slf4j.LoggerFactory;
 public record SplitCommandHandler(
         Shards shards,
         ReplicatedLayout layout,
-        FeatureLevel level,
         NewShardCheck newShardCheck,
         FounderProvider founderProvider,
         MetadataPropagation propagation,
@@ -72,11 +70,6 @@ public record SplitCommandHandler(
 
     private CompletableFuture<Empty> spread(SpreadRequest request) throws PeerRejectedException {
         var tenant = checkedTenant(request.tenant());
-        if (!level.allows(FeatureLevel.SPREAD_COMMAND)) {
-            throw new PeerRejectedException(
-                    "a split can spread a tenant only at feature level " + FeatureLevel.SPREAD_COMMAND
-                            + "; upgrade every node, or run 'quorummq tenant set " + tenant + " spread=1' first");
-        }
         return shards.execute(layout.current().shardOf(tenant), Call.of(SPREAD_AT_HOME, request));
     }
 
@@ -119,7 +112,7 @@ public record SplitCommandHandler(
     private CompletableFuture<SplitStatus> start(Subject subject, boolean isDryRun, LeaderFiles files)
             throws PeerRejectedException {
         var planned = layout.current();
-        NewShardRules.requireAllowed(level, planned);
+        NewShardRules.requireAllowed(planned);
         subject.requireShortBounds();
         return founderProvider.foundersFor(subject.sourceIn(planned)).thenCompose(founders -> {
             var split = subject.plan(planned, founders);

@@ -95,7 +95,7 @@ final class SplitCoordinator {
         }
     }
 
-    /** Fails unless the shard's leader runs its engine. Every version that splits has this command, and it changes nothing. */
+    /** Fails unless the shard's leader runs its engine. The command changes nothing. */
     private CompletableFuture<?> serving(int shard) {
         return shards.execute(shard, Call.of(OutboxCommandHandler.OF_ONE_SHARD));
     }

@@ -6,7 +6,6 @@ import io.quorummq.control.protocol.ClusterFeatureLevels;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
-import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.peer.NodeAddress;
@@ -93,7 +92,7 @@ public final class ClusterStatusCollector {
                 ClusterStatus.UNKNOWN,
                 null,
                 "does not answer: " + cause.getMessage(),
-                ErrorTexts.isTooOld(cause) ? ClusterFeatureLevels.FIRST_LEVEL : ClusterFeatureLevels.UNKNOWN);
+                ClusterFeatureLevels.UNKNOWN);
         return new ClusterStatus(
                 cluster.toString(),
                 List.of(new ShardStatus(shard, null, 0, List.of(replica))),

@@ -57,20 +57,6 @@ final class LeadershipTransferTest {
         assertThat(elected).isEmpty();
     }
 
-    @Test
-    void rejectsTargetBelowClusterFeatureLevel() {
-        var refusal = new PeerRejectedException("For input string: \"this node's version is too old for its cluster\"");
-        var transfer = new LeadershipTransfer(
-                (node, service, request, limit) -> CompletableFuture.failedFuture(refusal),
-                member -> CompletableFuture.failedFuture(new AssertionError(member + " is elected")),
-                () -> CompletableFuture.completedFuture(null));
-
-        assertThatThrownBy(() -> transfer.transferTo(N1).join())
-                .hasCauseInstanceOf(PeerRejectedException.class)
-                .hasMessageContaining("n1 cannot serve")
-                .hasMessageContaining("too old");
-    }
-
     /**
      * A rejection would make the CLI retry on the next node, which would take leadership away from the current leader
      * again.

@@ -58,23 +58,6 @@ final class FeatureLevelMonitorTest {
     }
 
     @Test
-    void recoveryRaisesTheLevelWithoutTheLostShard() throws IOException {
-        beginWithOldFiles();
-        dataShard = replica("unknown", "does not answer", ClusterFeatureLevels.UNKNOWN);
-        var watch = watch("n1", Optional.of(leader("n1")));
-
-        nodes = List.of(NEW, OLD);
-        assertThat(watch.isSupported(NEW)).isCompletedWithValue(false);
-        nodes = List.of(NEW, NEW);
-        assertThat(watch.isSupported(NEW)).isCompletedWithValue(true);
-        watch.checkAndWait();
-        assertThat(level.allows(NEW)).isFalse();
-
-        watch.raiseForRecovery(NEW).join();
-        assertThat(level.allows(NEW)).isTrue();
-    }
-
-    @Test
     void newClusterStartsAtLevelOfFirstLeader() throws IOException {
         leader("n1");
 

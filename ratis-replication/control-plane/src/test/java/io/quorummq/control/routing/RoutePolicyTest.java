@@ -118,22 +118,6 @@ final class RoutePolicyTest {
     }
 
     @Test
-    void oldLeaderClosesTheGatewayUntilANewVersionLeads() {
-        during(STEP, leading(1));
-        result = new RelayCheck.Unsupported();
-
-        assertThat(during(ofMillis(300), following(N2, 2))).containsExactly(HOLD, CLOSED);
-        assertThat(policy.problem()).contains("the leader n2 runs a version without a relay port; upgrade it");
-
-        assertThat(during(ofSeconds(2), leaderless(3))).containsExactly(CLOSED);
-        assertThat(policy.problem()).as("keeps the node ready").isPresent();
-
-        result = REACHABLE;
-        assertThat(during(ofSeconds(1), following(N3, 3))).containsExactly(CLOSED, TO_N3);
-        assertThat(policy.problem()).isEmpty();
-    }
-
-    @Test
     void blockedRelayPortClosesTheGatewayUntilItIsReachable() {
         during(STEP, leading(1));
         result = BLOCKED;

@@ -49,7 +49,6 @@ import io.quorummq.control.status.ClusterStatusCollector;
 import io.quorummq.control.status.LocalStatusProvider;
 import io.quorummq.control.status.ReplicaVerifier;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.identity.Member;
@@ -132,7 +131,7 @@ final class SimulatedProcess {
                 firstElection,
                 node::isDiskFull);
         leaders = new LeaderDirectory(self, shards, () -> !node.isDiskFull(), peers, scheduler);
-        tenants = new TenantPlacement(shards, layout, FeatureLevel.LATEST, id -> Optional.empty(), scheduler);
+        tenants = new TenantPlacement(shards, layout, id -> Optional.empty(), scheduler);
         var list = new ArrayList<NodeService>(
                 List.of(layout, newShardCheck, dataReplicas, splits, leaders, firstElection, tenants));
         list.add(new EmptyOutboxes());
@@ -142,7 +141,6 @@ final class SimulatedProcess {
 
     private List<NodeService> decisions(NewShardCheck newShardCheck) {
         var self = node.label();
-        var level = FeatureLevel.LATEST;
         var propagation = new MetadataPropagation(first.shard, layout, peers, scheduler, () -> {
             dataReplicas.update();
             leaders.check();
@@ -157,8 +155,7 @@ final class SimulatedProcess {
                 new ClusterState.Limits(HEAL_AFTER, 90, 0),
                 cluster.loop::newId,
                 scheduler::nanoTime);
-        var splitCommands =
-                new SplitCommandHandler(shards, layout, level, newShardCheck, placement, propagation, peers);
+        var splitCommands = new SplitCommandHandler(shards, layout, newShardCheck, placement, propagation, peers);
         var reports = new ClusterReports(
                 self,
                 shards,
@@ -177,7 +174,6 @@ final class SimulatedProcess {
                         revisions,
                         new SimulatedSettings(revisions),
                         layout,
-                        level,
                         shards,
                         peers,
                         cluster.loop::instant,
@@ -187,7 +183,7 @@ final class SimulatedProcess {
                 balancer,
                 placement,
                 new PlacementCommandHandler(
-                        first.shard, layout, level, placement, now -> new AutoSplitStatus(false, List.of(), List.of())),
+                        first.shard, layout, placement, now -> new AutoSplitStatus(false, List.of(), List.of())),
                 new MoveExecutor(self, shards, layout, peers),
                 new NodeReporter(
                         self,
@@ -199,11 +195,10 @@ final class SimulatedProcess {
                         dataReplicas::replicaId,
                         () -> false,
                         scheduler),
-                new ShardCommandHandler(shards, layout, level, newShardCheck, placement, propagation, balancer),
+                new ShardCommandHandler(shards, layout, newShardCheck, placement, propagation, balancer),
                 splitCommands,
                 levels,
-                new ShardRecoveryHandler(
-                        cluster.loop::newId, data, shards, layout, levels, propagation, peers, scheduler),
+                new ShardRecoveryHandler(cluster.loop::newId, data, shards, layout, propagation, peers, scheduler),
                 reports);
     }
 

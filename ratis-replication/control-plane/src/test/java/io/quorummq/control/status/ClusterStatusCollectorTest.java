@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.status;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.control.protocol.ClusterRequest;
@@ -10,7 +9,6 @@ import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.replication.identity.AdmissionRecord;
 import io.quorummq.replication.peer.NodeAddress;
-import io.quorummq.replication.peer.PeerRejectedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -65,31 +63,6 @@ final class ClusterStatusCollectorTest {
         var joining = status.shards().get(0).replica("n4").orElseThrow();
         assertThat(joining.role()).isEqualTo(ReplicaStatus.JOINING);
         assertThat(joining.state()).contains("start it");
-    }
-
-    @Test
-    void detectsNodesOfFirstRelease() {
-        var leading = localStatus("n1", 100, "ok");
-        var levelTwo = new ClusterStatusCollector.LocalStatus(
-                "0", "n1", 3, 2, leading.replica(), leading.members(), leading.entryBytes(), leading.warnings());
-        var report = new ClusterStatusCollector(CLUSTER, () -> levelTwo, List::of, (node, service, request, limit) -> {
-            var old = "{\"cluster\":\"c\",\"shards\":[{\"shard\":\"0\",\"leader\":\"n1\",\"term\":3,\"replicas\":[{"
-                    + "\"id\":\"n2\",\"uuid\":\"u\",\"address\":\"h:1\",\"role\":\"follower\",\"applied\":5,"
-                    + "\"fsynced\":5,\"lagEntries\":-1,\"lagBytes\":-1,\"clockAheadSeconds\":0.0,\"state\":\"ok\"}]}],"
-                    + "\"warnings\":[]}";
-            return node.equals(N2)
-                    ? CompletableFuture.completedFuture(old.getBytes(UTF_8))
-                    : CompletableFuture.failedFuture(new PeerRejectedException(
-                            "For input string: \"this node's version is too old for its cluster\""));
-        });
-
-        var status = report.collect().join();
-
-        assertThat(status.levels().nodes()).isEqualTo(Map.of("n1", 2, "n2", 1, "n3", 1));
-        assertThat(status.warnings())
-                .singleElement()
-                .asString()
-                .startsWith("n2 and n3 are too old for feature level 2");
     }
 
     private static CompletableFuture<byte[]> nobody(NodeAddress node, String service, byte[] request, Duration limit) {

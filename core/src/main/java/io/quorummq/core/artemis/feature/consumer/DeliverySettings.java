@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.feature.consumer;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
@@ -38,13 +37,11 @@ public final class DeliverySettings implements EnginePart, ActiveMQServerQueuePl
     private static final long UNREADABLE = -1;
 
     private final ActiveMQServer server;
-    private final FeatureLevel level;
     private final StoredNumbers pauses;
     private final StoredNumbers timeoutSeconds;
 
-    public DeliverySettings(ActiveMQServer server, FeatureLevel level, UnreadableItems unreadable) {
+    public DeliverySettings(ActiveMQServer server, UnreadableItems unreadable) {
         this.server = server;
-        this.level = level;
         this.pauses = new StoredNumbers(new KeyValueRecords("quorummq.paused", server::getStorageManager, unreadable));
         this.timeoutSeconds =
                 new StoredNumbers(new KeyValueRecords("quorummq.ack-timeout", server::getStorageManager, unreadable));
@@ -104,13 +101,6 @@ public final class DeliverySettings implements EnginePart, ActiveMQServerQueuePl
         }
         if (!queue.isDurable() || queue.isTemporary()) {
             throw CmqError.PARAMETERS_ERROR.because("queueName", name, "a durable queue or subscription");
-        }
-        if (!level.allows(FeatureLevel.DELIVERY_CONTROL)) {
-            throw CmqError.PARAMETERS_ERROR.because(
-                    "queueName",
-                    name,
-                    "only after all nodes support this operation; 'quorummq cluster status' lists the nodes that need"
-                            + " an upgrade");
         }
         setting.store(queue, value);
     }

@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.feature.outbox;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.message.MessageEncoding;
@@ -52,7 +51,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores the messages of one forwarded batch in one transaction, under the rules of their queue or topic. */
 final class BatchDelivery {
-
     private final ActiveMQServer server;
     private final EngineContext context;
     private final SendPolicy policy;
@@ -86,7 +84,7 @@ final class BatchDelivery {
      * @throws NotStoredException if the message has to wait; the transaction is still usable, unlike after other failures
      */
     void deliver(Envelope envelope) throws Exception {
-        countHop(envelope);
+        HopCount.arrived(envelope, tx);
         try {
             var redirected = new LiteralTopicRedirect(server, context).apply(envelope);
             if (redirected.isPresent()) {
@@ -133,12 +131,6 @@ final class BatchDelivery {
         var topic = new DestinationResolver.Destination(envelope.address(), RoutingType.MULTICAST, null, false);
         if (route(envelope, topic, message) instanceof NotStored failure) {
             throw NotStoredException.temporary(failure.describe());
-        }
-    }
-
-    private void countHop(Envelope envelope) {
-        if (context.level().allows(FeatureLevel.HOP_COUNT)) {
-            HopCount.arrived(envelope, tx);
         }
     }
 
@@ -282,7 +274,7 @@ final class BatchDelivery {
 
     /** Sends a message that cannot be stored to the dead-letter address, which may be on yet another shard. */
     void deadLetter(Envelope envelope, String cause) throws Exception {
-        countHop(envelope);
+        HopCount.arrived(envelope, tx);
         var message = decode(envelope);
         var isRepeated = !envelope.mode().isClient()
                 && MessageMapper.deadLetter(message)

@@ -74,7 +74,7 @@ record Envelope(
                 Objects.toString(origin, ""),
                 EncodedMessage.referringTo(message),
                 HopCount.of(context.getTransaction()),
-                level.allows(FeatureLevel.FORWARDED_CONNECTION_ID) ? connectionIdOf(message) : "",
+                connectionIdOf(message),
                 level.allows(FeatureLevel.FORWARDED_DROPS));
     }
 

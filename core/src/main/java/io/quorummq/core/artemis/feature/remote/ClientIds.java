@@ -36,7 +36,7 @@ final class ClientIds {
      */
     static CompletableFuture<Boolean> findElsewhere(RemoteClient client, String id) {
         var context = client.context();
-        if (!context.mayQuery() || client.tenant().nameOf(id).startsWith(GENERATED)) {
+        if (client.tenant().nameOf(id).startsWith(GENERATED)) {
             return CompletableFuture.completedFuture(false);
         }
         var question = List.of(client.connection().getProtocolName(), id, Accounts.idOf(client.account()));

@@ -104,7 +104,7 @@ public final class Decisions implements ActiveMQServerResourcePlugin {
         var question = new Packet(Packet.Kind.HEURISTIC, context.shard(), tx.getID());
         RemoteBranches branches = commits -> {
             var outcomes = shards.get().stream()
-                    .filter(shard -> context.mayQuery())
+                    .filter(shard -> context.isEnabled())
                     .map(shard -> context.call(shard, question)
                             .handle((response, failure) -> failure == null ? response[0] : UNDECIDED)
                             .completeOnTimeout(UNDECIDED, HEURISTIC_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS))

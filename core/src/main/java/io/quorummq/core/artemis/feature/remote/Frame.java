@@ -20,7 +20,7 @@ sealed interface Frame {
         MQTT,
         /** Corrects the routing type of a subscription that is stored as a queue. */
         MAKE_MULTICAST,
-        // These need feature level 6, and are sent for NO_CLIENT.
+        // These are sent for NO_CLIENT.
         DESCRIBE_TARGET,
         FIND_CLIENT_ID,
         SEND_CHECK_BACKS,

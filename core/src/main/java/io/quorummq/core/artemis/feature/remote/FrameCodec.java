@@ -215,7 +215,6 @@ final class FrameCodec {
                 bytes, in -> LAYOUTS.get(in.readByte()).reader().decode(in));
     }
 
-    /** Below feature level 6, nodes read this byte as one boolean, so the second must be false. */
     private static int bits(boolean first, boolean second) {
         return (first ? 1 : 0) | (second ? 2 : 0);
     }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.InternalBranch;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
@@ -38,11 +37,9 @@ final class HeuristicBranches {
 
     /** Stores the outcome. It must be written before the branch ends. */
     void add(InternalBranch id, boolean commits) throws Exception {
-        if (context.engine().level().allows(FeatureLevel.SHARD_QUERIES)) {
-            var record = context.server().getStorageManager().storeHeuristicCompletion(id.xid(), commits);
-            context.server().getResourceManager().putHeuristicCompletion(record, id.xid(), commits);
-            outcomes.put(id, commits);
-        }
+        var record = context.server().getStorageManager().storeHeuristicCompletion(id.xid(), commits);
+        context.server().getResourceManager().putHeuristicCompletion(record, id.xid(), commits);
+        outcomes.put(id, commits);
     }
 
     byte outcomeOf(InternalBranch id) {

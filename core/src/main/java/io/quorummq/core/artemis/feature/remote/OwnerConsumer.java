@@ -140,7 +140,14 @@ final class OwnerConsumer {
         sentBytes.addAndGet(encoded.size());
         var origin = new MqttShards.Origin(real.getQueue().getID(), ref.getMessageID());
         return new Frame.Deliver(
-                real.getID(), recalls.get(), lastDelivery, count, needsNewId, context.sendsFlag(ref), origin, encoded);
+                real.getID(),
+                recalls.get(),
+                lastDelivery,
+                count,
+                needsNewId,
+                RedeliveredFlag.isSet(ref),
+                origin,
+                encoded);
     }
 
     void onEndOfQueue() {

@@ -29,7 +29,7 @@ record Packet(Kind kind, int source, long id, List<byte[]> frames) {
         INQUIRE,
         /** Tells an owner to commit its branch. The response confirms that this is durable. */
         COMMIT,
-        /** Asks an owner how an operator has ended its branch, if one has. It needs feature level 6. */
+        /** Asks an owner how an operator has ended its branch, if one has. */
         HEURISTIC
     }
 

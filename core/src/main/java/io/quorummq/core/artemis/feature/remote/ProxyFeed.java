@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.limit.Backlog;
+import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.message.output.ConnectionOutput;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
@@ -309,7 +310,7 @@ final class ProxyFeed {
                 var isRefused = consumer != null && ConsumerRejections.hasRejected(consumer, ref);
                 frames.computeIfAbsent(Map.entry(ref.source(), ref.outcome()), first -> new ArrayList<>())
                         .add(new Frame.Released(
-                                ref.id().delivery(), ref.getDeliveryCount(), isRefused, context.sendsFlag(ref)));
+                                ref.id().delivery(), ref.getDeliveryCount(), isRefused, RedeliveredFlag.isSet(ref)));
             }
         }
         frames.forEach((key, released) -> {

@@ -146,10 +146,7 @@ final class ProxyQueue extends QueueImpl implements StalledConnections.RemoteBac
     }
 
     private Frame.Outcome redeliveryOf(MessageReference ref) {
-        return DeliveryAttemptTracker.isUnreported(ref)
-                        && context.engine().level().allows(FeatureLevel.REDELIVERED_FLAG)
-                ? Frame.Outcome.REDELIVER_UNREPORTED
-                : Frame.Outcome.REDELIVER;
+        return DeliveryAttemptTracker.isUnreported(ref) ? Frame.Outcome.REDELIVER_UNREPORTED : Frame.Outcome.REDELIVER;
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class RemoteCheckBacks {
     /** Returns the other shards that may have a reply queue. */
     public List<Integer> shardsOf(String replyTo) {
         var owners = context.owners();
-        if (!owners.hasRanges() || !context.mayQuery()) {
+        if (!owners.hasRanges() || !context.isEnabled()) {
             return List.of();
         }
         return (TenantResolver.isGeneratedName(replyTo)

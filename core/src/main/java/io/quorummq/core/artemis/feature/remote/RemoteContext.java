@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.feature.consumer.ClientCloser;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
-import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.queue.EngineContext;
-import io.quorummq.core.artemis.queue.SeenEngine;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.tenant.TenantResolver;
@@ -26,7 +23,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.ActiveMQThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
@@ -72,11 +68,6 @@ final class RemoteContext {
         return engine;
     }
 
-    /** Returns whether a frame carries the redelivered flag for this message. */
-    boolean sendsFlag(MessageReference ref) {
-        return RedeliveredFlag.isSet(ref) && engine.part(SeenEngine.class).isEnabled();
-    }
-
     TenantResolver owners() {
         return owners;
     }
@@ -103,12 +94,7 @@ final class RemoteContext {
     }
 
     boolean isEnabled() {
-        return transport != null && engine.level().allows(FeatureLevel.REMOTE_CONSUMERS);
-    }
-
-    /** Returns whether the other shards answer {@link OwnerQueries}. */
-    boolean mayQuery() {
-        return transport != null && engine.level().allows(FeatureLevel.SHARD_QUERIES);
+        return transport != null;
     }
 
     /** Returns whether the engine is about to stop, and delivers nothing more to other shards. */

@@ -44,10 +44,6 @@ public final class RemoteSends {
         return targets.findMissing(client, to(address, RoutingType.ANYCAST, false));
     }
 
-    public boolean supportsHalfMessages() {
-        return client.context().mayQuery();
-    }
-
     public boolean takesHalfMessages(SendTarget.Key destination) throws Exception {
         return targets.takesHalfMessages(client, destination);
     }

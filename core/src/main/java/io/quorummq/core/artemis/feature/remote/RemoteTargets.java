@@ -125,7 +125,7 @@ final class RemoteTargets {
     }
 
     private boolean isOn(RemoteClient client) {
-        return context.mayQuery() && !client.isOnNetworkThread();
+        return !client.isOnNetworkThread();
     }
 
     private @Nullable Copy recent(SendTarget.Key key) {

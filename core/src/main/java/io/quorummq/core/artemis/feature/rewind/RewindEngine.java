@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.feature.rewind;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -46,7 +45,6 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     private final ActiveMQServer server;
     private final EngineContext context;
     private final RewindDiskLimiter disk;
-    private final FeatureLevel level;
     private final Map<Long, PageRetention> retentions = new ConcurrentHashMap<>();
 
     /**
@@ -73,7 +71,6 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         this.server = server;
         this.context = context;
         this.disk = new RewindDiskLimiter(server.getConfiguration(), diskMax);
-        this.level = context.level();
     }
 
     /**
@@ -101,9 +98,6 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     private void applyRetention(long queueId, PageRetention retention, Duration time) {
         if (!time.isZero()) {
             inUse.put(queueId, retention);
-        }
-        if (!time.isZero() && !level.allows(FeatureLevel.TOPICS)) {
-            return; // A leader that runs an older version would delete the pages.
         }
         try {
             retention.setRetentionTime(time);
@@ -212,8 +206,6 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
                 } catch (RejectedExecutionException stopping) {
                     return;
                 }
-            } else if (!rewindOf(queue).isZero()) {
-                applyAttributes(queue); // All nodes may have been upgraded by now.
             }
         }
     }
@@ -258,10 +250,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     private PageRetention retentionOf(GateQueue queue) {
         var retention = retentions.get(queue.getID());
         if (retention == null || !retention.isOn()) {
-            throw CmqError.REWIND_OFF.because(
-                    "queueName",
-                    queue.getName(),
-                    "a queue that retains consumed messages; no queue does until all nodes are upgraded");
+            throw CmqError.REWIND_OFF.because("queueName", queue.getName(), "a queue that retains consumed messages");
         }
         return retention;
     }

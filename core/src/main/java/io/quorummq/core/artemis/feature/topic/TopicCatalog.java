@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.queue.catalog.DestinationNames;
@@ -39,23 +38,16 @@ final class TopicCatalog {
     private final TopicRecords records;
     private final TenantEngine tenants;
     private final InstantSource clock;
-    private final FeatureLevel level;
     private final DestinationNames names;
     /** The stored topics, keyed by name. */
     private final Map<String, Topic> storedTopics = new ConcurrentHashMap<>();
 
-    TopicCatalog(
-            ActiveMQServer server,
-            TopicRecords records,
-            InstantSource clock,
-            FeatureLevel level,
-            TenantEngine tenants) {
+    TopicCatalog(ActiveMQServer server, TopicRecords records, InstantSource clock, TenantEngine tenants) {
         this.tenants = tenants;
         this.server = server;
         this.records = records;
         this.clock = clock;
-        this.level = level;
-        this.names = new DestinationNames(server.getConfiguration(), tenants.owners(), level);
+        this.names = new DestinationNames(server.getConfiguration(), tenants.owners());
     }
 
     /**
@@ -133,7 +125,7 @@ final class TopicCatalog {
         if (exact(name).isPresent()) {
             throw CmqError.TOPIC_EXISTS.exception();
         }
-        requireTopicSupport(name);
+        names.requireStorable(name);
         var known = server.getAddressInfo(addressOf(name));
         if (known != null && (known.isTemporary() || known.isInternal())) {
             throw CmqError.TOPIC_EXISTS.because(
@@ -174,26 +166,11 @@ final class TopicCatalog {
     }
 
     Topic store(Topic topic) throws Exception {
-        requireTopicSupport(topic.name());
+        names.requireStorable(topic.name());
         ensureAddress(topic.name());
         records.store(topic);
         storedTopics.put(topic.name().address(), topic);
         return topic;
-    }
-
-    /**
-     * Throws unless all nodes support topics, because a leader that runs an older version would bypass the
-     * subscriptions when publishing.
-     */
-    private void requireTopicSupport(TopicName name) {
-        if (!level.allows(FeatureLevel.TOPICS)) {
-            throw CmqError.PARAMETERS_ERROR.because(
-                    "topicName",
-                    name,
-                    "topics only after every node of the cluster supports them. Install this version"
-                            + " on all nodes first; 'quorummq cluster status' lists the older nodes");
-        }
-        names.requireStorable(name);
     }
 
     /** Ensures that the topic's multicast address exists permanently. A queue may share the address. */

@@ -52,7 +52,7 @@ public final class TopicEngine implements SendStep.Provider, QueueDependents, Ac
         this.server = server;
         var clock = context.clock();
         var records = new TopicRecords(server::getStorageManager, context.unreadableItems());
-        this.catalog = new TopicCatalog(server, records, clock, context.level(), tenants);
+        this.catalog = new TopicCatalog(server, records, clock, tenants);
         this.subscriptions = new SubscriptionManager(server, records, tenants.owners());
         var lookup = new QueueLookup(server, context.queues());
         this.subscribers = new SubscriberValidator(server, subscriptions, lookup, policy, clock);

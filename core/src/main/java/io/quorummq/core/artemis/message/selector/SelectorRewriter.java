@@ -62,7 +62,7 @@ public final class SelectorRewriter {
 
     /**
      * Rewrites a delivery mode comparison. The engine stores a non-persistent message as durable and marks it with a
-     * property. The queue may be on a shard below feature level 6, which has no {@link JmsHeader}.
+     * property.
      */
     private static String mode(MatchResult token) {
         var isNonPersistent = token.group(1).equals("=") == (token.group(2) != null);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -32,7 +31,6 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
     private final ResourceLimitEngine limits;
     private final Semaphore busyConnections;
     private final SendPolicy policy;
-    private final FeatureLevel level;
 
     /**
      * Creates the plugin.
@@ -47,14 +45,12 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             SendPolicy policy,
             RemoteEngine remote,
             ResourceLimitEngine limits,
-            MemoryBudget budget,
-            FeatureLevel level) {
+            MemoryBudget budget) {
         this.remote = remote;
         this.limits = limits;
         this.busyConnections = FrameBufferSizer.busyConnections(budget);
         this.rates = rates;
         this.policy = policy;
-        this.level = level;
         this.coalescing = coalescing;
         this.refusals = refusals;
     }
@@ -67,8 +63,8 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             context.addEventHandler(new LinkSelectorRewriter());
             var steps = new BlockingSteps(context);
             context.addEventHandler(new DrainingSenderInstaller(amqp, refusals, remote, steps));
-            context.addEventHandler(new LinkRoutingHandler(
-                    context, address -> rates.apply(connection, address), policy, level, remote));
+            context.addEventHandler(
+                    new LinkRoutingHandler(context, address -> rates.apply(connection, address), policy, remote));
             context.addEventHandler(new CoordinatorInstaller(context));
             context.addEventHandler(new IdleTimeoutHandler(context));
             var usage = limits.of(connection);

@@ -7,24 +7,16 @@ import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPF
 
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
-import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.apache.activemq.artemis.api.core.ParameterisedAddress;
-import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
-import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
-import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.RunnableEx;
-import org.apache.qpid.proton.amqp.messaging.Source;
-import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.engine.EndpointState;
 import org.apache.qpid.proton.engine.Link;
 import org.apache.qpid.proton.engine.Sender;
@@ -34,7 +26,6 @@ import org.apache.qpid.proton.engine.Sender;
  * only when its credit is used up or no messages are left for it.
  */
 final class DrainingSenderInstaller implements EventHandler {
-    private final RemotingConnection client;
     private final RemoteEngine remote;
     private final BlockingSteps steps;
     private final AMQPConnectionContext connection;
@@ -46,7 +37,6 @@ final class DrainingSenderInstaller implements EventHandler {
             RemoteEngine remote,
             BlockingSteps steps) {
         this.steps = steps;
-        this.client = client;
         this.remote = remote;
         this.connection = client.getAmqpConnection();
         this.refusals = refusals;
@@ -100,41 +90,10 @@ final class DrainingSenderInstaller implements EventHandler {
         sender.setTarget(sender.getRemoteTarget());
         try {
             var opened = connection.getSessionExtension(sender.getSession());
-            var obstacle = obstacleTo(sender, opened);
-            if (obstacle.isPresent()) {
-                reject(sender, obstacle.get());
-                return;
-            }
             LinkRoutingHandler.addRequestedRoutingType(sender, opened.getSessionSPI(), Optional.empty());
             opened.addSender(sender, (session, link) -> new DrainingSender(connection, link, session, refusals, null));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    /** Checks the source in advance, because Artemis would report the session's error as an internal one. */
-    private Optional<WrongShardException> obstacleTo(Sender sender, AMQPSessionContext session) {
-        if (remote.isEnabled() || !(sender.getRemoteSource() instanceof Source source) || source.getAddress() == null) {
-            return Optional.empty();
-        }
-        var address = SimpleString.of(ParameterisedAddress.extractAddress(source.getAddress()));
-        try {
-            CredentialSecurityManager.of(session.getServer())
-                    .requireLocal(
-                            CredentialSecurityManager.userOf(client).orElse(null),
-                            session.getSessionSPI().removePrefix(address));
-            return Optional.empty();
-        } catch (WrongShardException e) {
-            return Optional.of(e);
-        }
-    }
-
-    private void reject(Sender sender, WrongShardException reason) {
-        sender.setSource(null);
-        sender.setCondition(new ErrorCondition(reason.getAmqpError(), reason.getMessage()));
-        connection.runNow(() -> {
-            sender.close();
-            connection.flush();
-        });
     }
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.decode.AmqpEncodingValidator;
 import io.quorummq.core.artemis.message.decode.UnsafeEncodingException;
@@ -10,11 +9,7 @@ import org.apache.activemq.artemis.protocol.amqp.proton.AMQPLargeMessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPMessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.MessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonAbstractReceiver;
-import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
-import org.apache.qpid.proton.codec.AMQPDefinedTypes;
 import org.apache.qpid.proton.codec.CompositeReadableBuffer;
-import org.apache.qpid.proton.codec.DecoderImpl;
-import org.apache.qpid.proton.codec.EncoderImpl;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.impl.DeliveryImpl;
@@ -28,14 +23,6 @@ final class IncomingTransferValidator {
      */
     private static final int HEAD_BYTES_MAX = 1 << 20;
 
-    private static final ThreadLocal<DecoderImpl> PROTON_DECODER = ThreadLocal.withInitial(() -> {
-        var decoder = new DecoderImpl();
-        AMQPDefinedTypes.registerAllTypes(decoder, new EncoderImpl(decoder));
-        decoder.setMaxDecodeDepth(Integer.MAX_VALUE);
-        decoder.setZeroWidthArrayElementLimit(Integer.MAX_VALUE);
-        return decoder;
-    });
-
     private IncomingTransferValidator() {}
 
     /**
@@ -44,23 +31,12 @@ final class IncomingTransferValidator {
      * @return the reader, or null if the sections before the body have not fully arrived
      */
     static @Nullable MessageReader reader(
-            ProtonAbstractReceiver link,
-            Delivery delivery,
-            @Nullable MessageReader selected,
-            FeatureLevel level,
-            Runnable closeReader) {
+            ProtonAbstractReceiver link, Delivery delivery, @Nullable MessageReader selected, Runnable closeReader) {
         if (!(selected instanceof AMQPMessageReader || selected instanceof AMQPLargeMessageReader)) {
             return selected;
         }
         try {
-            var received = received(delivery);
-            var start = received.position();
-            if (AmqpEncodingValidator.checkHead(received) || !delivery.isPartial()) {
-                if (!level.allows(FeatureLevel.AMQP_DESCRIPTORS)) {
-                    requireReadableByProton(
-                            received.limit(received.position()).position(start),
-                            selected instanceof AMQPLargeMessageReader);
-                }
+            if (AmqpEncodingValidator.checkHead(received(delivery)) || !delivery.isPartial()) {
                 return selected;
             }
         } catch (UnsafeEncodingException e) {
@@ -72,26 +48,6 @@ final class IncomingTransferValidator {
         }
         var reason = "the annotations and properties are too large; allowed: up to " + HEAD_BYTES_MAX + " bytes";
         return new RejectedTransfer(link, UnsafeMessageInterceptor.rejection(reason), closeReader);
-    }
-
-    /** During a rolling upgrade, a node that has only Proton's decoder can become the leader. */
-    private static void requireReadableByProton(ReadableBuffer head, boolean isLarge) {
-        var decoder = PROTON_DECODER.get();
-        decoder.setBuffer(head);
-        try {
-            while (head.hasRemaining()) {
-                var section = decoder.readConstructor();
-                if (!isLarge && section.getTypeClass() == ApplicationProperties.class) {
-                    return; // That node loads and delivers the message without decoding them.
-                }
-                section.readValue();
-            }
-        } catch (RuntimeException e) {
-            throw new UnsafeEncodingException("release 0.4.0 cannot read the annotations or properties ("
-                    + e.getMessage() + "); allowed: from feature level " + FeatureLevel.AMQP_DESCRIPTORS);
-        } finally {
-            decoder.setBuffer(null);
-        }
     }
 
     /** Validates a message whose body Artemis also decodes. Throws {@link UnsafeEncodingException} if it is unsafe. */

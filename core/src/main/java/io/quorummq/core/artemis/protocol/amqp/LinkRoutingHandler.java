@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.protocol.amqp;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_CONTROL_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -39,19 +38,16 @@ final class LinkRoutingHandler implements EventHandler {
     private final AMQPConnectionContext connection;
     private final Function<@Nullable SimpleString, SendRateLimits> rates;
     private final SendPolicy policy;
-    private final FeatureLevel level;
     private final RemoteEngine remote;
 
     LinkRoutingHandler(
             AMQPConnectionContext connection,
             Function<@Nullable SimpleString, SendRateLimits> rates,
             SendPolicy policy,
-            FeatureLevel level,
             RemoteEngine remote) {
         this.remote = remote;
         this.rates = rates;
         this.policy = policy;
-        this.level = level;
         this.connection = connection;
     }
 
@@ -121,7 +117,7 @@ final class LinkRoutingHandler implements EventHandler {
                 if (check != null) {
                     check.throwRejection();
                 }
-                return new RateLimitedReceiver(connection, session, link, rates, policy, level);
+                return new RateLimitedReceiver(connection, session, link, rates, policy);
             });
         } catch (Exception e) {
             throw new IllegalStateException(e);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.connection.flow.AmqpInput;
 import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
@@ -44,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 final class RateLimitedReceiver extends ProtonServerReceiverContext {
     private final Function<@Nullable SimpleString, SendRateLimits> rates;
     private final SendPolicy policy;
-    private final FeatureLevel level;
     private final @Nullable AmqpInput input;
     private final AmqpPeer peer;
     private long lastBytes = Long.MAX_VALUE;
@@ -59,12 +57,10 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
             AMQPSessionContext session,
             Receiver receiver,
             Function<@Nullable SimpleString, SendRateLimits> rates,
-            SendPolicy policy,
-            FeatureLevel level) {
+            SendPolicy policy) {
         super(session.getSessionSPI(), connection, session, receiver);
         this.rates = rates;
         this.policy = policy;
-        this.level = level;
         this.peer = AmqpPeer.of(receiver.getSession().getConnection());
         this.input = IncomingFlowControl.amqpInputOf(
                 connection.getConnectionCallback().getTransportConnection());
@@ -77,7 +73,7 @@ final class RateLimitedReceiver extends ProtonServerReceiverContext {
             input.onPartial(delivery);
         }
         var reader = IncomingTransferValidator.reader(
-                this, delivery, super.trySelectMessageReader(link, delivery), level, this::closeCurrentReader);
+                this, delivery, super.trySelectMessageReader(link, delivery), this::closeCurrentReader);
         return reader instanceof AMQPLargeMessageReader
                 ? new LargeTransferReader(this, this::beginUpload, this::closeCurrentReader)
                 : reader;

@@ -52,7 +52,6 @@ import io.quorummq.core.message.MessagePolicyCheck;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
-import io.quorummq.core.queue.AttributeLevels;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.Imbalance;
@@ -131,7 +130,7 @@ public final class ArtemisBroker implements Broker {
         this.spellings = context.part(QueueAliases.class);
         this.lookup = new QueueLookup(server, context.queues());
         this.names = new DestinationNames(
-                server.getConfiguration(), context.part(TenantEngine.class).owners(), context.level());
+                server.getConfiguration(), context.part(TenantEngine.class).owners());
         this.records = context.part(QueueRecords.class);
         this.sender = new CmqSender(server, repeatedSends, policy, context.clock());
         this.deletion = new LeasedMessageDeleter(server, answers);
@@ -144,7 +143,6 @@ public final class ArtemisBroker implements Broker {
                 permissions::mayManage,
                 new StoredReferences(records, context.part(TopicEngine.class), context.part(OutboxEngine.class))
                         ::conflictWith,
-                context.level(),
                 control,
                 context.clock(),
                 context.part(ConsumerTracker.class));
@@ -322,7 +320,6 @@ public final class ArtemisBroker implements Broker {
             if (server.getPostOffice().getBinding(address) != null) {
                 throw CmqError.QUEUE_EXISTS.exception();
             }
-            AttributeLevels.require(level(), attributes);
             context.part(TenantEngine.class).requireCapacity(QueueAddress.queue(address));
             var pending = new QueueRecord(name, "", attributes, true, now, now);
             // Store the record first, because a queue without its attributes would be worse than attributes without a
@@ -347,7 +344,6 @@ public final class ArtemisBroker implements Broker {
         return control.call(() -> {
             var gate = gate(queue.name());
             requireStorable(queue.name(), attributes);
-            AttributeLevels.require(level(), attributes);
             var modified = Instant.ofEpochMilli(context.now());
             var updated = new QueueRecord(queue.name(), queue.id(), attributes, true, queue.created(), modified);
             records.store(updated);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.feature.outbox.MessageRetainer;
 import io.quorummq.core.artemis.feature.remote.MqttShards;
@@ -172,9 +171,7 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
     @Override
     public Optional<SimpleString> literalTopic(SimpleString address) {
         var name = address.toString();
-        var isLiteral = CompositeAddress.isFullyQualified(name)
-                && context.level().allows(FeatureLevel.MQTT_COLONS)
-                && !queues.namesQueue(name);
+        var isLiteral = CompositeAddress.isFullyQualified(name) && !queues.namesQueue(name);
         return isLiteral ? Optional.of(SimpleString.of(DoubleColons.escape(name))) : Optional.empty();
     }
 
@@ -184,15 +181,13 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
     }
 
     TopicResolver topicsOf(String user, Map<SimpleString, RoutingType> prefixes) {
-        return new TopicResolver(server, context.level(), queues, spread, user, prefixes);
+        return new TopicResolver(server, queues, spread, user, prefixes);
     }
 
     /** Returns the id of a client's session, with which the names of its queues begin. An existing session keeps its id. */
     String sessionIdOf(String clientId) {
         var escaped = DoubleColons.escape(clientId);
-        var isEscaped = sessions.contains(escaped)
-                || (context.level().allows(FeatureLevel.MQTT_COLONS) && !sessions.contains(clientId));
-        return isEscaped ? escaped : clientId;
+        return sessions.contains(escaped) || !sessions.contains(clientId) ? escaped : clientId;
     }
 
     EscapedSlashes slashes() {

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores MQTT sessions and their unfinished exchanges in the message journal, where they can share a transaction with a
- * message. A record is never updated, only replaced. Nothing is written until the cluster has reached
- * {@link FeatureLevel#OWNERSHIP}.
+ * message. A record is never updated, only replaced.
  */
 final class MqttSessionJournal {
     static final byte SESSION = 110;
@@ -68,8 +67,7 @@ final class MqttSessionJournal {
         var state = session.state;
         return state != null
                 && state.owner() != null
-                && (session.isPersistent() || state.will() != null || session.isInSubscriptionStore)
-                && level.allows(FeatureLevel.OWNERSHIP);
+                && (session.isPersistent() || state.will() != null || session.isInSubscriptionStore);
     }
 
     /** Replaces the record of a session. The caller must hold the session's lock. */

@@ -2,8 +2,6 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.quorummq.core.LineSanitizer;
-import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -206,28 +204,12 @@ final class MqttSessionRegistry {
                 await(session.deletion);
                 end(session);
             }
-        } else {
-            requireLocalTopics(session, request.user());
         }
     }
 
     private void await(CompletableFuture<Void> otherShards) throws Exception {
         if (!otherShards.isDone() || otherShards.isCompletedExceptionally()) {
             spread.shards().block(otherShards);
-        }
-    }
-
-    /** Rejects resuming a session whose topic a split has taken. The client would not notice the missing subscription. */
-    private void requireLocalTopics(MqttClientSession session, String user) throws Exception {
-        try {
-            for (var filter : subscriptions.filters(session.clientId())) {
-                if (!spread.includes(filter)) {
-                    CredentialSecurityManager.of(server).requireLocal(user, subscriptions.address(filter));
-                }
-            }
-        } catch (WrongShardException e) {
-            throw new PacketRejectedException(
-                    MQTTReasonCodes.NOT_AUTHORIZED, e.getMessage() + ", or start a clean session");
         }
     }
 

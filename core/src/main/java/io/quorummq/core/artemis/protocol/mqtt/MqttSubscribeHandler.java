@@ -17,7 +17,6 @@ import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubscribePayload;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -174,11 +173,6 @@ final class MqttSubscribeHandler {
     /** Logs and returns the reason why this shard cannot serve an address. */
     private Optional<String> shardErrorOf(SimpleString address) {
         var security = CredentialSecurityManager.of(server);
-        try {
-            security.requireLocal(session.owner(), address);
-        } catch (WrongShardException alreadyLogged) {
-            return Optional.ofNullable(alreadyLogged.getMessage());
-        }
         var reason = security.foreignTenantError(session.owner(), address).map(Exception::getMessage);
         reason.ifPresent(text ->
                 engine.refusals().add(session.owner(), artemis.connection().getRemoteAddress(), () -> text));

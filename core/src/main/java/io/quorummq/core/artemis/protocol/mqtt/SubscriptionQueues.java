@@ -37,7 +37,7 @@ record SubscriptionQueues(ActiveMQServer server, SubscriptionStore store, Retain
         SEND_RETAINED,
         /** Responds whether a session of this shard has the subscription. */
         FIND_SUBSCRIBER,
-        /** Takes a qualified name, and responds whether it names a queue. Needs feature level 6. */
+        /** Takes a qualified name, and responds whether it names a queue. */
         FIND_QUEUE,
         DELETE
     }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.Message;
@@ -21,7 +20,6 @@ import org.apache.activemq.artemis.utils.PrefixUtil;
  */
 record TopicResolver(
         ActiveMQServer server,
-        FeatureLevel level,
         SubscriptionQueues queues,
         SpreadSubscriptions spread,
         String user,
@@ -31,9 +29,6 @@ record TopicResolver(
      * escaped, because the shard that knows whether it names a queue may be unavailable.
      */
     Message resolve(Message message) {
-        if (!level.allows(FeatureLevel.MQTT_COLONS)) {
-            return message;
-        }
         if (CompositeAddress.isFullyQualified(message.getAddress())) {
             message.setAddress(destinationOf(message.getAddress()));
         }
@@ -86,9 +81,6 @@ record TopicResolver(
     }
 
     private boolean namesQueue(String topic) throws Exception {
-        if (!level.allows(FeatureLevel.MQTT_COLONS)) {
-            return true;
-        }
         var name = withoutPrefix(MQTTUtil.getCoreAddressFromMqttTopic(
                 topic, server.getConfiguration().getWildcardConfiguration()));
         if (!mayNameQueue(name)) {

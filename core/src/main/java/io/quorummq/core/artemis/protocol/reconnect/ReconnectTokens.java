@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.reconnect;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import java.util.Objects;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -32,15 +31,13 @@ public final class ReconnectTokens {
 
     private final ReconnectRegistry registry;
     private final ServerSession session;
-    private final FeatureLevel level;
     private volatile @Nullable SimpleString queueOfNewConsumer;
     private volatile @Nullable SimpleString actualNameOfNewConsumer;
     private volatile @Nullable SimpleString actualNameOfRestoredConsumer;
 
-    public ReconnectTokens(ReconnectRegistry registry, ServerSession session, FeatureLevel level) {
+    public ReconnectTokens(ReconnectRegistry registry, ServerSession session) {
         this.registry = registry;
         this.session = session;
-        this.level = level;
     }
 
     /** Returns the interceptor for consumers that have no token. The random name of a temporary queue serves as theirs. */
@@ -79,9 +76,7 @@ public final class ReconnectTokens {
         }
         queueOfNewConsumer = null;
         var token = registry.tokenOf(connection);
-        if (token.isPresent()
-                && level.allows(FeatureLevel.RECONNECT_TOKENS)
-                && connection.getChannelVersion() >= PacketImpl.ARTEMIS_2_18_0_VERSION) {
+        if (token.isPresent() && connection.getChannelVersion() >= PacketImpl.ARTEMIS_2_18_0_VERSION) {
             registry.register(connection, session.getUsername(), token.get());
             return describe(queue, token.get());
         }

@@ -70,7 +70,7 @@ public final class ClientAdmission {
     }
 
     ReconnectTokens reconnectTokensOf(ServerSession session) {
-        return new ReconnectTokens(reconnects, session, context.level());
+        return new ReconnectTokens(reconnects, session);
     }
 
     WildcardQueueCleaner wildcardQueues() {

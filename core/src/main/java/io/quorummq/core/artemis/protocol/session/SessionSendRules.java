@@ -284,11 +284,7 @@ record SessionSendRules(
         if (!names.isVisible(address)) {
             throw names.notFoundError(address);
         }
-        if (shardRules.isRemote(address)
-                && isHalf
-                && session.remote()
-                        .filter(others -> others.sends().supportsHalfMessages())
-                        .isEmpty()) {
+        if (shardRules.isRemote(address) && isHalf && session.remote().isEmpty()) {
             // Forwarding would deliver the message before it is committed.
             shardRules.requireLocal(address);
         }

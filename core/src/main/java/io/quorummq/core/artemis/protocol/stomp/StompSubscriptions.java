@@ -8,8 +8,6 @@ import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.protocol.session.SubscriptionRequest;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
-import io.quorummq.core.artemis.security.CredentialSecurityManager;
-import io.quorummq.core.artemis.tenant.WrongShardException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,7 +90,6 @@ public final class StompSubscriptions {
         }
         var remote = ((TenantSession) session).remoteAt(address);
         if (remote.isEmpty()) {
-            requireLocal(address);
             return subscribe(request, destination, session.getAddress(destination));
         }
         var known = remote.get().findAddress(address).orElse(null);
@@ -168,16 +165,6 @@ public final class StompSubscriptions {
             SelectorDepthLimit.check(SimpleString.of(request.getHeader(Subscribe.SELECTOR)));
         } catch (ActiveMQException e) {
             throw error(String.valueOf(e.getMessage()));
-        }
-    }
-
-    /** Checks the destination in advance, because Artemis would omit the reason from its error. */
-    private void requireLocal(SimpleString address) throws ActiveMQStompException {
-        try {
-            CredentialSecurityManager.of(connection.getManager().getServer())
-                    .requireLocal(session.getUsername(), address);
-        } catch (WrongShardException e) {
-            throw new ActiveMQStompException(connection, e.getMessage());
         }
     }
 

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.catalog;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.QueueDependents;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.message.QueueName;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQInternalErrorException;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -30,32 +27,26 @@ public final class CaseConflicts implements EnginePart, QueueDependents {
 
     private final ActiveMQServer server;
     private final GateQueueRegistry queues;
-    private final FeatureLevel level;
     private final QueueLookup lookup;
     /** One for each marked queue, by its id. */
     private final KeyValueRecords marks;
-    /** The ids of the queues that were marked before the feature level allowed storing the mark. */
-    private final Set<String> unstoredMarks = ConcurrentHashMap.newKeySet();
 
-    public CaseConflicts(
-            ActiveMQServer server, GateQueueRegistry queues, FeatureLevel level, UnreadableItems unreadable) {
+    public CaseConflicts(ActiveMQServer server, GateQueueRegistry queues, UnreadableItems unreadable) {
         this.server = server;
         this.queues = queues;
-        this.level = level;
         this.lookup = new QueueLookup(server, queues);
         this.marks = new KeyValueRecords("quorummq.case-conflict", server::getStorageManager, unreadable);
     }
 
-    /** Whether another letter case may stand for the queue of exactly this name. Never while marks cannot be stored. */
+    /** Whether another letter case may stand for the queue of exactly this name. */
     public boolean isCaseInsensitive(QueueName name) {
         // The bindings are read before the marks, because a deletion sets the mark first and removes the binding
         // second.
-        return level.allows(FeatureLevel.OWNERSHIP)
-                && isOnlySpelling(name.address())
+        return isOnlySpelling(name.address())
                 && lookup.findExact(name)
                         .filter(CaseConflicts::isCreatedByApi)
                         .map(CaseConflicts::key)
-                        .filter(key -> !unstoredMarks.contains(key) && !marks.contains(key))
+                        .filter(key -> !marks.contains(key))
                         .isPresent();
     }
 
@@ -96,17 +87,13 @@ public final class CaseConflicts implements EnginePart, QueueDependents {
 
     /** Synchronized, because Artemis cannot store two records of the same key at once. */
     private synchronized void mark(Queue queue, String deleted) throws ActiveMQException {
-        if (!level.allows(FeatureLevel.OWNERSHIP)) {
-            unstoredMarks.add(key(queue));
-        } else {
-            try {
-                marks.store(key(queue), deleted);
-            } catch (Exception e) {
-                throw new ActiveMQInternalErrorException(
-                        "queue " + deleted + " was not deleted: failed to store that queue " + queue.getName()
-                                + " requires its exact name",
-                        e);
-            }
+        try {
+            marks.store(key(queue), deleted);
+        } catch (Exception e) {
+            throw new ActiveMQInternalErrorException(
+                    "queue " + deleted + " was not deleted: failed to store that queue " + queue.getName()
+                            + " requires its exact name",
+                    e);
         }
     }
 
@@ -121,7 +108,6 @@ public final class CaseConflicts implements EnginePart, QueueDependents {
         if (!hasCmqName(queue)) {
             return;
         }
-        unstoredMarks.remove(key(queue));
         try {
             marks.delete(key(queue));
         } catch (Exception e) {

@@ -2,9 +2,7 @@
 package io.quorummq.core.artemis.queue.catalog;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.tenant.TenantResolver;
-import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.topic.TopicName;
@@ -15,7 +13,7 @@ import org.apache.activemq.artemis.core.config.Configuration;
  * Decides which valid names API callers can use in this broker, where a name could spell an address of another tenant
  * or of the broker itself.
  */
-public record DestinationNames(Configuration configuration, TenantResolver owners, FeatureLevel level) {
+public record DestinationNames(Configuration configuration, TenantResolver owners) {
     /** Returns whether the name's address belongs to the name's tenant and is not reserved. */
     public boolean isUsable(QueueName name) {
         return violatedRule(name.tenant(), name.value()).isEmpty();
@@ -36,18 +34,10 @@ public record DestinationNames(Configuration configuration, TenantResolver owner
         requireStorable(CmqError.TOPIC_NAME_FORMAT, "topicName", name.tenant(), name.value());
     }
 
-    /** An older leader would ignore the attributes of such a queue, and fail to load any record that refers to it. */
     private void requireStorable(CmqError error, String parameter, TenantName tenant, String name) {
         violatedRule(tenant, name).ifPresent(rule -> {
             throw error.because(parameter, name, rule);
         });
-        if (!NameRules.isCmqName(name) && !level.allows(FeatureLevel.OWNERSHIP)) {
-            throw error.because(
-                    parameter,
-                    name,
-                    "a letter followed by up to 63 letters, digits, - and _ until all nodes are upgraded;"
-                            + " 'quorummq cluster status' lists the older nodes");
-        }
     }
 
     private Optional<String> violatedRule(TenantName tenant, String name) {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.deadletter;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.message.MessageEncoding;
@@ -52,7 +51,6 @@ public final class DeadLetters {
 
     private final ActiveMQServer server;
     private final DeadLetterTargets targets;
-    private final FeatureLevel level;
     private final InstantSource clock;
     private final LogLimiter warnings;
     private final RecentSends ofForwardedSends = new RecentSends();
@@ -62,10 +60,9 @@ public final class DeadLetters {
         DeadLetters deadLetters();
     }
 
-    public DeadLetters(ActiveMQServer server, TenantResolver owners, FeatureLevel level, InstantSource clock) {
+    public DeadLetters(ActiveMQServer server, TenantResolver owners, InstantSource clock) {
         this.server = server;
         this.targets = new DeadLetterTargets(server, owners);
-        this.level = level;
         this.clock = clock;
         this.warnings = new LogLimiter(Duration.ofSeconds(10), clock);
     }
@@ -226,9 +223,7 @@ public final class DeadLetters {
             throws Exception {
         var target = targets.ofUndeliverable(why.address());
         var isRemote = targets.owners().isRemote(target.toString());
-        var namesQueue = why.bypassesDiverts()
-                && !CompositeAddress.isFullyQualified(target)
-                && (!isRemote || level.allows(FeatureLevel.HOP_COUNT));
+        var namesQueue = why.bypassesDiverts() && !CompositeAddress.isFullyQualified(target);
         Callable<Message> letters = () -> {
             var letter = copies.call();
             markUndeliverable(letter, why);

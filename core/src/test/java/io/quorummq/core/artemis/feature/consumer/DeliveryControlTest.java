@@ -3,10 +3,8 @@ package io.quorummq.core.artemis.feature.consumer;
 
 import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.SettableClock;
 import io.quorummq.core.artemis.engine.TestEngine;
@@ -188,35 +186,18 @@ class DeliveryControlTest {
     }
 
     @Test
-    void pauseAndTimeoutWaitForTheirFeatureLevel() {
-        try (var engine = TestEngine.inMemory(home)) {
-            var queue = engine.create();
-            engine.featureLevel(FeatureLevel.DELIVERY_CONTROL - 1);
-
-            assertThatThrownBy(() -> setPaused(engine, true)).hasMessageContaining("need an upgrade");
-            assertThatThrownBy(() -> now(engine.broker().update(queue, withTimeout(60))))
-                    .hasMessageContaining("need an upgrade");
-            assertThat(status(engine)).isEqualTo(DeliveryStatus.IDLE);
-        }
-    }
-
-    @Test
-    void timeoutFromBeforeTheUpgradeIsAnAttributeOfAQualifiedQueue() throws Exception {
+    void timeoutIsAnAttributeOfAQualifiedQueue() throws Exception {
         try (var engine = TestEngine.inMemory(home)) {
             engine.server()
                     .createQueue(
                             QueueConfiguration.of("orders").setAddress("shop").setRoutingType(RoutingType.ANYCAST));
             var queues = new CmqQueueService(() -> Optional.of(engine.broker()), Limits.DEFAULT);
             var removal = AttributeChanges.none().without(QueueAttribute.ACK_TIMEOUT);
-            engine.featureLevel(FeatureLevel.QUALIFIED_QUEUES - 1);
 
             now(queues.setAckTimeout("orders", 60));
             var visibility = AttributeChanges.none().with(QueueAttribute.VISIBILITY_TIMEOUT, 5);
-            assertThatThrownBy(() -> now(queues.get(TestEngine.ORDERS).set(visibility)))
-                    .hasMessageContaining("until all nodes are upgraded");
             assertThat(status(engine)).isNotEqualTo(DeliveryStatus.IDLE);
 
-            engine.featureLevel(FeatureLevel.QUALIFIED_QUEUES);
             var shown = queues.getToShow(TestEngine.ORDERS);
             assertThat(List.of(shown, now(shown.preview(visibility)).queue(), now(shown.set(visibility))))
                     .map(queue -> QueueAttribute.ACK_TIMEOUT.of(queue.queue().attributes()))

@@ -6,7 +6,6 @@ import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.ForwardingShards;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
@@ -303,17 +302,6 @@ final class RemoteFailuresTest {
             assertThat(commit).succeedsWithin(Duration.ofSeconds(20));
         }
         assertMoved(true);
-    }
-
-    @Test
-    void clientsBelowTheFeatureLevelAreToldTheShard() throws Exception {
-        shards.shard(0).featureLevel(FeatureLevel.REMOTE_CONSUMERS - 1);
-        try (var connection = shards.shard(0).amqp()) {
-            var session = connection.createSession();
-
-            assertThatThrownBy(() -> session.createConsumer(session.createQueue("far")))
-                    .hasMessageContaining("far is on shard 1");
-        }
     }
 
     /** Receives a message on shard 1 and sends it to shard 0, without ending the transaction. */

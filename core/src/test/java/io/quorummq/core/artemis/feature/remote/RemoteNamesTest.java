@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
-import io.netty.handler.codec.mqtt.MqttVersion;
-import io.quorummq.core.artemis.engine.RawMqttClient;
 import io.quorummq.core.artemis.engine.RawProducer;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.tenant.TestRanges;
@@ -22,7 +19,6 @@ import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,7 +27,6 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.qpid.jms.JmsTemporaryQueue;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -81,35 +76,6 @@ final class RemoteNamesTest {
 
     @ParameterizedTest
     @CsvSource({"tcp, false", "amqp, false", "tcp, true", "amqp, true"})
-    void jmsClientIsToldWhatToDo(String scheme, boolean isOfTenant) throws JMSException {
-        var login = isOfTenant ? APP : TestEngine.CREDENTIAL;
-        var tenant = login.tenant();
-        try (var connection = connect(scheme, login)) {
-            var session = connection.createSession();
-            var queue = session.createQueue(tenant.addressOf("orders"));
-            var topic = session.createTopic(tenant.addressOf("orders"));
-            var half = session.createMessage();
-            half.setStringProperty("CMQ_TRANSACTION", "prepare");
-
-            for (var attempt : List.<ThrowingCallable>of(
-                    () -> session.createConsumer(queue),
-                    () -> session.createBrowser(queue).getEnumeration().hasMoreElements(),
-                    () -> session.createConsumer(topic),
-                    () -> session.createSharedDurableConsumer(topic, "audit"),
-                    () -> session.createProducer(queue).send(half))) {
-                assertThatThrownBy(attempt).isInstanceOf(JMSException.class).hasMessageContaining(HINT);
-            }
-            assertThatThrownBy(() -> session.createConsumer(session.createTopic(tenant.addressOf("#"))))
-                    .hasMessageContaining("# matches names on the shards [0, 1]");
-            session.createConsumer(session.createTopic(tenant.addressOf("order.#")));
-            // The name of a subscription does not determine its shard.
-            session.createSharedDurableConsumer(session.createTopic(tenant.addressOf("news")), "orders-" + scheme);
-            session.createProducer(queue).send(session.createMessage());
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"tcp, false", "amqp, false", "tcp, true", "amqp, true"})
     void replyReachesOnlyATemporaryQueueOfThisShard(String scheme, boolean isOfTenant) throws JMSException {
         try (var connection = connect(scheme, isOfTenant ? APP : TestEngine.CREDENTIAL)) {
             var session = connection.createSession();
@@ -144,26 +110,6 @@ final class RemoteNamesTest {
 
             assertThatThrownBy(() -> session.createQueue(QueueConfiguration.of("orders")))
                     .hasMessageContaining("there is no address orders");
-        }
-    }
-
-    @Test
-    void mqttClientCanNeitherSubscribeNorResumeASubscription() throws Exception {
-        var persistent = RawMqttClient.persistent(MqttVersion.MQTT_5, "device");
-        try (var client = new RawMqttClient(engine, persistent)) {
-            assertThat(client.subscribe("orders/new", 1)).isEqualTo(0x87);
-            assertThat(client.subscribe("+/new", 1)).isEqualTo(0x87);
-            assertThat(client.subscribe("plant/#", 1)).isEqualTo(1);
-            client.disconnect();
-        }
-
-        move(tenants().get(TenantName.DEFAULT), "plant");
-
-        try (var client = new RawMqttClient(engine, persistent)) {
-            assertThat(client.returnCode()).isEqualTo(MqttConnectReturnCode.CONNECTION_REFUSED_NOT_AUTHORIZED_5);
-        }
-        try (var client = new RawMqttClient(engine, persistent.cleanSession(true))) {
-            assertThat(client.isSessionPresent()).isFalse();
         }
     }
 

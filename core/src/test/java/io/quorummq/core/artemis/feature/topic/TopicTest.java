@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Page;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.engine.TestTopics;
@@ -69,21 +68,14 @@ class TopicTest {
     }
 
     @Test
-    void newSubscriptionSettingsAreStoredOnlyFromFeatureLevelFour() {
+    void subscriptionSettingsSurviveARestart() {
         topics.create("levels");
         engine.create("levels-queue", QueueAttributes.DEFAULT);
         var queue = new SubscriptionTarget.QueueTarget(new QueueName("levels-queue"), RetryPolicy.BACKOFF_RETRY);
         var signed = httpTarget("http://127.0.0.1/", SignatureKey.of("whsec_a2V5"));
         var underscore = httpTarget("http://my_service/", SignatureKey.of("key"));
-        engine.featureLevel(FeatureLevel.TOPICS);
-        try {
-            subscribeToLevels("a", queue);
-            subscribeToLevels("b", signed);
-            assertThatThrownBy(() -> subscribeToLevels("c", underscore))
-                    .hasMessageContaining("until every node is upgraded");
-        } finally {
-            engine.featureLevel(Integer.MAX_VALUE);
-        }
+        var plain = httpTarget("http://127.0.0.1/", new SignatureKey("whsec_a2V5", false));
+        subscribeToLevels("a", plain);
         subscribeToLevels("d", queue);
         subscribeToLevels("e", signed);
         subscribeToLevels("f", underscore);
@@ -92,12 +84,7 @@ class TopicTest {
 
         assertThat(topics.domain().subscriptions(topics.domain().get(new TopicName("levels"))))
                 .extracting(Subscription::target)
-                .containsExactly(
-                        new SubscriptionTarget.QueueTarget(queue.queue()),
-                        httpTarget("http://127.0.0.1/", new SignatureKey("whsec_a2V5", false)),
-                        queue,
-                        signed,
-                        underscore);
+                .containsExactly(plain, queue, signed, underscore);
     }
 
     private void subscribeToLevels(String name, SubscriptionTarget target) {
@@ -172,23 +159,6 @@ class TopicTest {
             found.publish("crash", "later");
             assertThat(found.pendingBodies(kept)).containsExactly("text", "later");
             assertThat(next.counts("survivor").active()).isZero();
-        }
-    }
-
-    @Test
-    void topicsAreRejectedWhileOlderNodeCanBecomeLeader() throws Exception {
-        try (var subscriber = engine.core()) {
-            var session = subscriber.createSession();
-            session.createConsumer(session.createTopic("mixed"));
-            engine.featureLevel(FeatureLevel.ROLES);
-
-            assertThatThrownBy(() -> topics.create("early"))
-                    .hasMessageContaining("only after every node of the cluster");
-            assertThatThrownBy(() -> topics.subscribeHttp("mixed", "hook"))
-                    .hasMessageContaining("only after every node");
-            assertThat(engine.broker().topics().find(new TopicName("early"))).isEmpty();
-        } finally {
-            engine.featureLevel(Integer.MAX_VALUE);
         }
     }
 

@@ -9,7 +9,6 @@ import static io.quorummq.core.artemis.engine.NestedAmqp.mapSection;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.AmqpClient;
 import io.quorummq.core.artemis.engine.TestEngine;
 import java.nio.ByteBuffer;
@@ -17,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.qpid.protonj2.client.DeliveryState;
 import org.apache.qpid.protonj2.client.Message;
 import org.apache.qpid.protonj2.client.SenderOptions;
 import org.apache.qpid.protonj2.types.UnknownDescribedType;
@@ -91,22 +89,6 @@ final class AmqpEncodingsTest {
                     assertThat(receiver.receive(20, SECONDS).<byte[]>message().body())
                             .hasSize(200_000);
                 }
-            }
-        }
-    }
-
-    @Test
-    void valueThatThePreviousReleaseCannotLoadIsRejectedDuringAnUpgrade() throws Exception {
-        try (var engine = TestEngine.inMemory(home);
-                var client = new AmqpClient(engine);
-                var sender = client.connection().openStreamSender("orders")) {
-            engine.featureLevel(FeatureLevel.AMQP_DESCRIPTORS - 1);
-
-            for (var bytes : List.of(10, 200_000)) {
-                assertThat(PoisonMessageTest.send(sender, nonDurable(STRING_DESCRIPTOR, bytes)))
-                        .isEqualTo(DeliveryState.Type.REJECTED);
-                assertThat(PoisonMessageTest.send(sender, nonDurable("005300a10175", bytes)))
-                        .isEqualTo(DeliveryState.Type.ACCEPTED);
             }
         }
     }

@@ -112,12 +112,10 @@ final class MqttDoubleColonTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"near/will::1, 6", "far/will::1, 6", "near/will::2, 5"})
-    void willIsPublished(String topic, int levelAtConnect) throws Exception {
+    @ValueSource(strings = {"near/will::1", "far/will::1"})
+    void willIsPublished(String topic) throws Exception {
         var watcher = mqtt.subscriber(topic);
-        mqtt.engine.featureLevel(levelAtConnect);
         var client = connectWithWill(topic);
-        mqtt.engine.featureLevel(6);
 
         client.close();
 
@@ -138,12 +136,10 @@ final class MqttDoubleColonTest {
         assertThat(mqtt.subscriber(queue).take()).isEqualTo("job");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void queueIsUnaffectedByRetainedMessagesAndSubscriptionsThatEndWithItsName(int level) throws Exception {
-        var queue = "orders" + level;
+    @Test
+    void queueIsUnaffectedByRetainedMessagesAndSubscriptionsThatEndWithItsName() throws Exception {
+        var queue = "orders";
         mqtt.engine.create(queue, QueueAttributes.DEFAULT);
-        mqtt.engine.featureLevel(level);
         var client = mqtt.subscriber("near/other::" + queue);
         client.publish(queue, "first");
 
@@ -156,15 +152,13 @@ final class MqttDoubleColonTest {
 
     @AfterEach
     void reset() {
-        mqtt.engine.featureLevel(Integer.MAX_VALUE);
         shards.network = (from, to, request, deliver) -> deliver.get();
     }
 
     @Test
-    void sessionsWithSimilarClientIdsKeepTheirOwnMessagesThroughAnUpgrade() throws Exception {
-        var ids = List.of("old::1", "fe80::1", "fe81::1", "a::b::1");
+    void sessionsWithSimilarClientIdsKeepTheirOwnMessages() throws Exception {
+        var ids = List.of("fe80::1", "fe81::1", "a::b::1");
         for (var id : ids) {
-            mqtt.engine.featureLevel(id.startsWith("old") ? 5 : 6);
             var client = mqtt.connect(persistent(MQTT_5, id));
             client.subscribe("near/ids", 1);
             client.disconnect();
@@ -176,6 +170,17 @@ final class MqttDoubleColonTest {
         for (var id : ids) {
             assertThat(mqtt.connect(persistent(MQTT_5, id)).take()).isEqualTo("for all");
         }
+    }
+
+    @Test
+    void sessionThatAnEarlierReleaseHasStoredKeepsItsId() throws Exception {
+        mqtt.storeSessionOfAnEarlierRelease("old::1", "near/earlier");
+
+        var client = mqtt.connect(persistent(MQTT_5, "old::1"));
+
+        assertThat(client.isSessionPresent()).isTrue();
+        mqtt.connect().publish("near/earlier", "resumed");
+        assertThat(client.take()).isEqualTo("resumed");
     }
 
     @Test

@@ -19,7 +19,6 @@ import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.MqttTestFixture;
 import io.quorummq.core.artemis.engine.RawMqttClient;
 import io.quorummq.core.credential.Credential;
@@ -32,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffers;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionState;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
@@ -158,13 +158,11 @@ public final class MqttSessionTest {
 
     @Test
     void ownerlessSessionPassesToFirstUserWithConsumePermission() throws Exception {
-        mqtt.engine.featureLevel(FeatureLevel.OWNERSHIP - 1);
-        try {
-            subscribeAndDisconnect(persistent(MQTT_3_1_1, "ownerless"), "ownerless");
-            mqtt.engine.restart();
-        } finally {
-            mqtt.engine.featureLevel(Integer.MAX_VALUE);
-        }
+        mqtt.storeSessionOfAnEarlierRelease("ownerless", "ownerless");
+        mqtt.engine
+                .server()
+                .createQueue(QueueConfiguration.of("ownerless.ownerless").setAddress("ownerless"));
+        mqtt.connect().publish("ownerless", "waiting");
 
         assertThat(isAccepted(as(SENDER, clean(MQTT_3_1_1, "ownerless")))).isFalse();
         assertHasPendingMessage(as(OTHER, persistent(MQTT_3_1_1, "ownerless")), "ownerless");

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.GatewayCluster;
 import io.quorummq.core.artemis.engine.TcpProxy;
 import io.quorummq.core.artemis.engine.TestEngine;
@@ -32,8 +31,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which connections a core client replaces when it reconnects through a follower, and that its token has no other effect. */
 final class ReconnectTokensTest {
@@ -113,10 +110,8 @@ final class ReconnectTokensTest {
         assertThat(session.queueQuery(ORDERS).isExists()).isFalse();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void temporaryQueueReturnsWithItsAttributesAtEveryFeatureLevel(boolean hasTokens) throws Exception {
-        engine.featureLevel(FeatureLevel.RECONNECT_TOKENS - (hasTokens ? 0 : 1));
+    @Test
+    void temporaryQueueReturnsWithItsAttributes() throws Exception {
         var name = SimpleString.of(UUID.randomUUID().toString());
         var key = SimpleString.of("first");
         session.createQueue(QueueConfiguration.of(name)
@@ -126,7 +121,7 @@ final class ReconnectTokensTest {
                 .setGroupFirstKey(key));
         var consumer = session.createConsumer(name);
         session.start();
-        assertThat(groupFirstKeyOf(consumer).equals(key)).isNotEqualTo(hasTokens);
+        assertThat(groupFirstKeyOf(consumer).equals(key)).isFalse();
 
         for (var round = 0; round < 10; round++) {
             reconnect();

@@ -5,7 +5,6 @@ import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ProtocolTestClients;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
@@ -13,18 +12,15 @@ import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.engine.TestTopics;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.message.QueueName;
-import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -48,33 +44,6 @@ class ExtendedNameStorageTest {
     @AfterAll
     void close() {
         engine.close();
-    }
-
-    @Test
-    void messagesFlowBelowFeatureLevel4ButNothingIsStored() throws Exception {
-        engine.featureLevel(FeatureLevel.TOPICS);
-        try (var clients = new ProtocolTestClients(engine)) {
-            clients.send(Protocol.CORE, "old.orders", "of JMS");
-            now(queues.management().declareTopic("old.news"));
-            engine.create("plain", QueueAttributes.DEFAULT);
-            topics.create("plain");
-
-            assertThat(clients.receive(Protocol.CMQ, "old.orders")).isEqualTo("of JMS");
-            clients.send(Protocol.CMQ, "old.orders", "of CMQ");
-            assertThat(clients.receive(Protocol.AMQP, "old.orders")).isEqualTo("of CMQ");
-
-            List<ThrowingCallable> changes = List.of(
-                    () -> engine.create("old.created", QueueAttributes.DEFAULT),
-                    () -> now(queues.getExact(new QueueName("old.orders")).set(AttributeChanges.none())),
-                    () -> engine.create("source", deadLetteringTo("old.orders")),
-                    () -> topics.create("old.created"),
-                    () -> topics.subscribe("old.news", "s", "plain"),
-                    () -> topics.subscribe("plain", "s", "old.orders"));
-            changes.forEach(change -> assertThatThrownBy(change).hasMessageContaining("until all nodes are upgraded"));
-            assertThat(engine.find("old.orders").governed()).isFalse();
-        } finally {
-            engine.featureLevel(Integer.MAX_VALUE);
-        }
     }
 
     @Test

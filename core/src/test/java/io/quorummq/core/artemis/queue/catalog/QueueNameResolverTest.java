@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ProtocolTestClients;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
@@ -135,22 +134,6 @@ class QueueNameResolverTest {
         TestEngine.now(queues.delete(new QueueName("ord")));
         create("ord");
         assertThat(queues.getExact(twin).queue().name().value()).isEqualTo("ord");
-    }
-
-    @Test
-    void theExactNameIsRequiredBelowFeatureLevel4() throws Exception {
-        engine.featureLevel(FeatureLevel.TOPICS);
-        create("alone");
-        create("ord");
-        clients.send(Protocol.CORE, "ORD", "of JMS");
-        TestEngine.now(queues.delete(new QueueName("ORD")));
-        assertExactNameRequired(new QueueName("ALONE"), "alone");
-
-        engine.featureLevel(FeatureLevel.OWNERSHIP);
-
-        assertExactNameRequired(new QueueName("ORD"), "ord");
-        TestEngine.now(queues.delete(new QueueName("ALONE")));
-        assertThat(engine.broker().find(new QueueName("alone"))).isEmpty();
     }
 
     private void assertExactNameRequired(QueueName given, String exact) {

@@ -12,7 +12,6 @@ import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.Shards;
 import io.quorummq.core.CmqException;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -37,7 +36,6 @@ import java.util.stream.Collectors;
  * idempotent, so they are retried for a while after any failure. They then fail with {@link ShardUnavailableException}.
  */
 final class OwnerCommands {
-
     /** How long a command is retried, which covers a normal failover. */
     private static final Duration RETRIES_MAX = Duration.ofSeconds(4);
 
@@ -67,7 +65,6 @@ final class OwnerCommands {
             "tenant-statistics", Target.SHARD_LEADER, Empty.class, TenantListing.class, ATTEMPT_MAX);
 
     private final Shards shards;
-    private final FeatureLevel level;
     private final Scheduler scheduler;
 
     /** Holds a {@link TenantListing} with one record, as JSON. */
@@ -102,10 +99,9 @@ final class OwnerCommands {
         CompletionStage<Void> apply(TenantOwnership ownership, Tenant tenant, DeletionStage stage);
     }
 
-    OwnerCommands(Shards shards, FeatureLevel level, Scheduler scheduler) {
+    OwnerCommands(Shards shards, Scheduler scheduler) {
         this.scheduler = scheduler;
         this.shards = shards;
-        this.level = level;
     }
 
     private static CommandType<RecordRequest, TenantListing> changeOfRecord(String name) {
@@ -194,7 +190,7 @@ final class OwnerCommands {
     private CompletableFuture<TenantListing> respond(CompletionStage<TenantListing> result) {
         return result.toCompletableFuture().exceptionally(failure -> {
             if (FutureFailure.cause(failure) instanceof CmqException rejection) {
-                return TenantListing.rejecting(rejection, level);
+                return TenantListing.rejecting(rejection);
             }
             throw new CompletionException(FutureFailure.cause(failure));
         });
@@ -215,15 +211,8 @@ final class OwnerCommands {
         return change(shard, REQUIRE_EMPTY, tenant);
     }
 
-    /** Returns whether all nodes know the commands for deletion stages and leftover parts. */
-    boolean canCloseTenants() {
-        return level.allows(FeatureLevel.TENANT_CLOSING);
-    }
-
     CompletableFuture<Map<TenantName, DeletionStage>> deletionStages(int shard) {
-        return canCloseTenants()
-                ? retry(shard, Call.of(STAGES)).thenApply(StageListing::byTenant)
-                : CompletableFuture.completedFuture(Map.of());
+        return retry(shard, Call.of(STAGES)).thenApply(StageListing::byTenant);
     }
 
     CompletableFuture<?> advanceDeletion(int shard, Tenant tenant, DeletionStage stage) {
@@ -242,7 +231,6 @@ final class OwnerCommands {
         return change(shard, RESTORE_PART, tenant);
     }
 
-    /** Needs no feature level, because only a version that knows this command reports an unreadable record. */
     CompletableFuture<?> repair(int shard, Tenant tenant) {
         return change(shard, REPAIR, tenant);
     }

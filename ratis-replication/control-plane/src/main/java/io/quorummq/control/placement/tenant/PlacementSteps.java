@@ -117,7 +117,7 @@ final class PlacementSteps {
 
     /** Returns whether a shard has rejected the adoption of a tenant because of the data of an earlier one. */
     private boolean isBlockedByLeftover(CmqException rejection) {
-        return owners.canCloseTenants() && rejection.details().kind() == ErrorKind.TENANT_IN_USE;
+        return rejection.details().kind() == ErrorKind.TENANT_IN_USE;
     }
 
     /** Rebuilds a tenant's unreadable records from the layout and its other records, and returns whether it had any. */
@@ -234,7 +234,7 @@ final class PlacementSteps {
     }
 
     void delete(TenantName name) {
-        if (!tenants.exists(name) && owners.canCloseTenants()) {
+        if (!tenants.exists(name)) {
             restoreLeftover(name);
         }
         tenants.requireDeletable(name);
@@ -248,7 +248,7 @@ final class PlacementSteps {
             await(owners.requireEmpty(shard, deleted));
             parts.add(shard);
         });
-        if (owners.canCloseTenants() && !parts.isEmpty()) {
+        if (!parts.isEmpty()) {
             closeAndDecide(deleted, parts);
         } else if (deleted.shard() == 0) {
             deleteRecord(name);

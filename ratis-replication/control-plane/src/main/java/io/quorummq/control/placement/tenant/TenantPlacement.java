@@ -14,7 +14,6 @@ import io.quorummq.control.shard.Shards;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.ErrorKind;
-import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.tenant.DeletionStage;
@@ -60,7 +59,6 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
 
     private final Shards shards;
     private final ReplicatedLayout layout;
-    private final FeatureLevel level;
     private final Credentials credentials;
     private final Scheduler scheduler;
     private final OwnerCommands owners;
@@ -74,15 +72,13 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
 
     record TenantRequest(TenantName tenant) {}
 
-    public TenantPlacement(
-            Shards shards, ReplicatedLayout layout, FeatureLevel level, Credentials credentials, Scheduler scheduler) {
+    public TenantPlacement(Shards shards, ReplicatedLayout layout, Credentials credentials, Scheduler scheduler) {
         this.shards = shards;
         this.layout = layout;
-        this.level = level;
         this.credentials = credentials;
         this.scheduler = scheduler;
         this.thread = scheduler.newPool("tenant-placement", 1, WAITING_CHANGES_MAX);
-        this.owners = new OwnerCommands(shards, level, scheduler);
+        this.owners = new OwnerCommands(shards, scheduler);
         this.collector = new StatisticsCollector(owners);
     }
 
@@ -276,11 +272,8 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
 
     private void publishCreationTimes(LeaderContext leader) {
         try {
-            if (level.allows(FeatureLevel.VERIFIED_COPIES)) {
-                TenantCreationTimes.update(
-                        leader.files(),
-                        OwnerCommands.tenants(leader).ownership().records());
-            }
+            TenantCreationTimes.update(
+                    leader.files(), OwnerCommands.tenants(leader).ownership().records());
         } catch (IOException fenced) {
             LOG.debug("Failed to record the creation times of tenants; the next leader will", fenced);
         }

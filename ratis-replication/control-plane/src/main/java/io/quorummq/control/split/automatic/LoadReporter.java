@@ -80,7 +80,7 @@ public final class LoadReporter implements NodeService {
                 queues.max(),
                 usageOf(ResourceLimit.CONNECTIONS, limits).used(),
                 Math.round(broker.loadSampler().sampleRate()),
-                Optional.of(broker.loadSampler().bytes()));
+                broker.loadSampler().bytes());
     }
 
     private static LimitUsage usageOf(ResourceLimit limit, List<LimitUsage> usages) {

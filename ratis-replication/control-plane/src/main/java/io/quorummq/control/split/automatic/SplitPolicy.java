@@ -81,7 +81,7 @@ record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, LongFunctio
     /** A split puts no less on any disk while every node has every shard. */
     private Optional<SplitNeed> sizeNeed(ClusterLoad cluster, ShardLoad shard, String leader) {
         var hasSpareNodes = cluster.usableNodes().size() > cluster.placement().copies();
-        return shard.bytes()
+        return Optional.of(shard.bytes())
                 .filter(bytes -> hasSpareNodes && settings.bytes() > 0 && bytes >= settings.bytes())
                 .map(bytes -> new SplitNeed(
                         shard,

@@ -206,8 +206,7 @@ final class SimulatedShards {
                             queuesMaxOn(node),
                             connections,
                             rates[shard],
-                            Optional.of(
-                                    namesOn(shard).mapToLong(NameLoad::bytes).sum())));
+                            namesOn(shard).mapToLong(NameLoad::bytes).sum()));
                     work += rates[shard];
                 } else if (holders.get(shard).contains(node)) {
                     work += rates[shard] / 5;

@@ -265,7 +265,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void reportsUsersWronglyImportedByEarlierVersion() throws IOException {
+    void userFileOfAStartedClusterNeedsALoginConfiguration() throws IOException {
         old.migrateTo(created);
         Files.delete(created.directory().resolve("data/bootstrap.properties")); // The cluster has been started.
         withUsers(created)
@@ -277,15 +277,6 @@ final class MigrationCheckTest {
                 StandardOpenOption.APPEND);
         assertThat(created.check(CliErrorHandler.USAGE))
                 .containsPattern("fault: .*no login.config to verify .*: admin, app");
-
-        created.with("etc/login.config", "activemq {" + filesModule("required", "real") + "};");
-
-        assertThat(created.check(CliErrorHandler.USAGE))
-                .contains(
-                        "line 1: user admin was imported and can log in",
-                        "credential remove admin",
-                        "line 2: user app was imported with role boss",
-                        "2 errors");
     }
 
     @Test

@@ -126,9 +126,6 @@ final class QueueMeters {
         private static final String DEPTH =
                 "Messages in a queue by state (visible, leased, delayed); the state paged counts how"
                         + " many of these are in page files";
-        private static final String MOVED =
-                "Messages added to a queue (added) and acknowledged by its consumers (acknowledged)"
-                        + " since the broker started";
 
         private final String queue;
         private final List<Meter> meters = new ArrayList<>();
@@ -170,9 +167,6 @@ final class QueueMeters {
                     "quorummq.queue.dead.lettered",
                     "Messages dead-lettered or discarded by a queue since this node became the leader",
                     QueueStatistics::deadLettered);
-            // For compatibility with the first release, which exposes two of these counters as gauges.
-            gauge("quorummq.queue.moved", MOVED, QueueStatistics::added, "state", "added");
-            gauge("quorummq.queue.moved", MOVED, QueueStatistics::acknowledged, "state", "acknowledged");
             addDeliveryMeters();
         }
 

@@ -4,12 +4,7 @@ package io.quorummq.config;
 import io.quorummq.control.metadata.ArtemisUsers;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
-import io.quorummq.core.credential.ClusterCredentialStore;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.credential.CredentialException;
-import io.quorummq.core.credential.StoredKeys;
-import io.quorummq.core.file.DurableFile;
-import io.quorummq.core.file.PropertiesFile;
 import io.quorummq.core.file.PropertiesFile.Entry;
 import java.nio.file.Files;
 import java.security.SecureRandom;
@@ -21,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Reads the users that Artemis accepted from the files in {@code etc/}, and reports any differences between the logins
@@ -89,9 +83,6 @@ public final class UserMigration {
         if (modules.state() == LoginModules.State.ABSENT && !users.isEmpty()) {
             findings.add(unverified(usual));
         }
-        if (modules.state() != LoginModules.State.UNREADABLE) {
-            findings.addAll(importedWrongly(usual));
-        }
         if (!hasPermissions && !users.isEmpty()) {
             findings.add(ConfigFinding.warning(home.brokerXml()
                     + ": there are no security settings, so the roles of the imported users grant nothing."
@@ -129,58 +120,6 @@ public final class UserMigration {
                             + " did not recognize, because of a space beside the name: " + names(padded)));
         }
         return findings;
-    }
-
-    /**
-     * Finds users and roles that were imported by mistake. Earlier versions imported the default files even if they
-     * were inactive.
-     */
-    private List<ConfigFinding> importedWrongly(UserFiles usual) {
-        var findings = new ArrayList<ConfigFinding>();
-        try {
-            var lines = PropertiesFile.read(usual.users());
-            var text = lines.isEmpty()
-                    ? ""
-                    : new DurableFile(home.credentials()).read().orElse("");
-            var credentials = new ClusterCredentialStore(home.credentials().toString(), text);
-            var roles = PropertiesFile.read(usual.roles());
-            for (var line : lines) {
-                credentials
-                        .find(line.name())
-                        .filter(credential -> accepts(credential, line.value()))
-                        .ifPresent(
-                                credential -> compare(credential, line, roles).forEach(findings::add));
-            }
-            return findings;
-        } catch (ConfigurationException | CredentialException reportedWhereTheFileIsInUse) {
-            return findings;
-        }
-    }
-
-    private Stream<ConfigFinding> compare(Credential credential, Entry line, List<Entry> usualRoles) {
-        var name = line.name();
-        var active = users.get(name);
-        if (active == null || !accepts(active, line.value())) {
-            return Stream.of(
-                    ConfigFinding.error(line.place() + ": user " + name + " was imported and can log in, although"
-                            + " Artemis did not accept this login. Run 'quorummq credential remove " + name
-                            + "', and delete this line"));
-        }
-        return usualRoles.stream()
-                .filter(role -> UserFiles.members(role).contains(name))
-                .filter(role -> hasRole(credential, role.name()) && !hasRole(active, role.name()))
-                .map(role ->
-                        ConfigFinding.error(role.place() + ": user " + name + " was imported with role " + role.name()
-                                + ", which Artemis did not grant. Change it with 'quorummq credential set " + name
-                                + " --role ROLE', and remove the user from this line"));
-    }
-
-    private static boolean hasRole(Credential credential, String role) {
-        return credential.roles().contains(role);
-    }
-
-    private static boolean accepts(Credential credential, String password) {
-        return StoredKeys.contain(credential.keys(), password);
     }
 
     private static String names(Collection<String> names) {

@@ -41,8 +41,7 @@
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
     <artemis.version>2.57.0</artemis.version>
-    <released-artemis.version>2.55.0</released-artemis.version>
-    <released-0.4.0-artemis.version>2.57.0</released-0.4.0-artemis.version>
+    <released-artemis.version>2.57.0</released-artemis.version>
     <activemq-client.version>5.19.12</activemq-client.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>

@@ -135,25 +135,6 @@
       <version>4.53.0</version>
       <scope>test</scope>
     </dependency>
-    <!-- Libraries that only the first release used. Tests run that release alongside current nodes. -->
-    <dependency>
-      <groupId>org.eclipse.jetty.ee10</groupId>
-      <artifactId>jetty-ee10-servlet</artifactId>
-      <version>${jetty.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.glassfish.jersey.containers</groupId>
-      <artifactId>jersey-container-servlet</artifactId>
-      <version>${jersey.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
@@ -289,7 +270,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The system tests run releases 0.1.0 to 0.3.0 with the Artemis version that they shipped. -->
+            <!-- The system tests run the newest release with these. The rest of its libraries.txt comes from the current distribution. Add a library here when you upgrade or remove it. -->
             <id>released-libraries</id>
             <goals>
               <goal>copy</goal>
@@ -320,117 +301,43 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.artemis</groupId>
-                  <artifactId>artemis-journal</artifactId>
-                  <version>${released-artemis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.artemis</groupId>
-                  <artifactId>artemis-mqtt-protocol</artifactId>
-                  <version>${released-artemis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.artemis</groupId>
-                  <artifactId>artemis-openwire-protocol</artifactId>
-                  <version>${released-artemis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.artemis</groupId>
-                  <artifactId>artemis-selector</artifactId>
-                  <version>${released-artemis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.artemis</groupId>
-                  <artifactId>artemis-server</artifactId>
-                  <version>${released-artemis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.artemis</groupId>
-                  <artifactId>artemis-stomp-protocol</artifactId>
-                  <version>${released-artemis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.activemq</groupId>
-                  <artifactId>activemq-client</artifactId>
-                  <version>5.19.7</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.qpid</groupId>
-                  <artifactId>proton-j</artifactId>
-                  <version>0.34.1</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/released-libraries</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Also for 0.5.0. The rest of libraries.txt comes from the current distribution. Add a library here when you upgrade or remove it. -->
-            <id>released-libraries-0.4.0</id>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <phase>generate-test-resources</phase>
-            <configuration>
-              <skip>${skipITs}</skip>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.artemis</groupId>
-                  <artifactId>artemis-amqp-protocol</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.artemis</groupId>
-                  <artifactId>artemis-commons</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.artemis</groupId>
-                  <artifactId>artemis-core-client</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.artemis</groupId>
-                  <artifactId>artemis-jakarta-client</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.artemis</groupId>
                   <artifactId>artemis-jdbc-store</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
+                  <version>${released-artemis.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.artemis</groupId>
                   <artifactId>artemis-journal</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
+                  <version>${released-artemis.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.artemis</groupId>
                   <artifactId>artemis-lockmanager-api</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
+                  <version>${released-artemis.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.artemis</groupId>
                   <artifactId>artemis-mqtt-protocol</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
+                  <version>${released-artemis.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.artemis</groupId>
                   <artifactId>artemis-openwire-protocol</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
+                  <version>${released-artemis.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.artemis</groupId>
                   <artifactId>artemis-selector</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
+                  <version>${released-artemis.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.artemis</groupId>
                   <artifactId>artemis-server</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
+                  <version>${released-artemis.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.artemis</groupId>
                   <artifactId>artemis-stomp-protocol</artifactId>
-                  <version>${released-0.4.0-artemis.version}</version>
+                  <version>${released-artemis.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.activemq</groupId>
@@ -443,7 +350,7 @@
                   <version>0.35.0</version>
                 </artifactItem>
               </artifactItems>
-              <outputDirectory>${project.build.directory}/released-libraries-0.4.0</outputDirectory>
+              <outputDirectory>${project.build.directory}/released-libraries</outputDirectory>
             </configuration>
           </execution>
         </executions>

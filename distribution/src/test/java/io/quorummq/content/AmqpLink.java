@@ -8,7 +8,6 @@ import io.quorummq.model.Client.RejectedException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +37,6 @@ final class AmqpLink implements Link {
     private final Map<String, Sender> senders = new HashMap<>();
     private @Nullable Receiver receiver;
     private byte[] received = {};
-    private Duration confirmationMax = PATIENCE;
 
     AmqpLink(InetSocketAddress endpoint, Credential login) throws ClientException {
         var millis = PATIENCE.toMillis();
@@ -49,10 +47,6 @@ final class AmqpLink implements Link {
                 .sendTimeout(millis)
                 .idleTimeout(0);
         connection = client.connect(endpoint.getHostString(), endpoint.getPort(), options);
-    }
-
-    void awaitConfirmationsFor(Duration time) {
-        confirmationMax = time;
     }
 
     @Override
@@ -107,7 +101,7 @@ final class AmqpLink implements Link {
         try {
             var state = senders.get(queue)
                     .send(raw)
-                    .awaitSettlement(confirmationMax.toSeconds(), TimeUnit.SECONDS)
+                    .awaitSettlement(PATIENCE.toSeconds(), TimeUnit.SECONDS)
                     .remoteState();
             if (!state.isAccepted()) {
                 throw new RejectedException("the outcome is " + state.getType());

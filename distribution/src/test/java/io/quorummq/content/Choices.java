@@ -6,14 +6,31 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Makes random choices that favor boundaries. */
-record Choices(SplittableRandom random) {
+/**
+ * Makes random choices that favor boundaries.
+ *
+ * @param repeats whether long values are periodic, which keeps an archive of them small
+ */
+record Choices(SplittableRandom random, boolean repeats) {
     static final String PLAIN = "abcXYZ019";
     static final String PRINTABLE = PLAIN + " :\\\"'%,=éÿ中\ud83d\ude00";
     static final String UNICODE = PRINTABLE + "\0\n\r\t\u007f\u0080\u07ff\u0800\uffff\udbff\udfff";
 
     /** Java's strings can also hold an unpaired surrogate. */
     static final String UTF_16 = UNICODE + "\ud83d";
+
+    private static final int TEXT_PERIOD = 251;
+
+    /** Is longer than the window of Deflate, so that clients still cannot compress it. */
+    private static final byte[] NOISE = new byte[40_009];
+
+    static {
+        new SplittableRandom(0).nextBytes(NOISE);
+    }
+
+    Choices(SplittableRandom random) {
+        this(random, false);
+    }
 
     int below(int bound) {
         return random.nextInt(bound);
@@ -73,12 +90,22 @@ record Choices(SplittableRandom random) {
             return text(length, UNICODE).getBytes(UTF_8);
         }
         var bytes = new byte[length];
-        random.nextBytes(bytes);
+        if (repeats) {
+            var start = below(NOISE.length);
+            for (var i = 0; i < length; i++) {
+                bytes[i] = NOISE[(start + i) % NOISE.length];
+            }
+        } else {
+            random.nextBytes(bytes);
+        }
         return bytes;
     }
 
     /** Returns text that has the given length in UTF-8. */
     String text(int length, String alphabet) {
+        if (repeats && length > TEXT_PERIOD) {
+            return text(TEXT_PERIOD, alphabet).repeat(length / TEXT_PERIOD) + text(length % TEXT_PERIOD, alphabet);
+        }
         var letters = (oneIn(2) ? PLAIN : alphabet).codePoints().toArray();
         var text = new StringBuilder();
         for (var left = length; left > 0; ) {

@@ -2,7 +2,6 @@
 package io.quorummq.content;
 
 import io.quorummq.upgrade.ReleaseFixtures;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,28 +12,15 @@ final class ReleaseFaults {
 
     private ReleaseFaults() {}
 
-    /** Returns whether the release may lose or corrupt the whole message. */
-    static boolean destroy(@Nullable ReleaseFixtures release, Specimen message) {
-        var content = message.content();
-        var isCompressedStream =
-                message.sender() == Wire.OPENWIRE && message.isCompressed() && content.body() instanceof List;
-        var mayNotBeStored =
-                !message.isDurable() && (message.sender() == Wire.AMQP || isUpTo(ReleaseFixtures.V0_3_0, release));
-        return isUpTo(ReleaseFixtures.V0_4_0, release) && (isCompressedStream || mayNotBeStored);
-    }
-
     /** Returns whether the release may change a part when it encodes an AMQP message again. */
     static boolean change(@Nullable ReleaseFixtures release, String part, @Nullable Object sent) {
         if (release != null && part.startsWith(Content.ENCODED) && part.contains("properties")) {
             return true;
         }
         var isEntry = part.startsWith(Content.PROPERTY) || part.startsWith("message-annotations");
-        return isUpTo(ReleaseFixtures.V0_4_0, release)
+        return release != null
+                && release.compareTo(ReleaseFixtures.V0_4_0) <= 0
                 && (part.equals("to")
                         || (isEntry && REWRITTEN.matcher(String.valueOf(sent)).find()));
-    }
-
-    private static boolean isUpTo(ReleaseFixtures last, @Nullable ReleaseFixtures release) {
-        return release != null && release.compareTo(last) <= 0;
     }
 }

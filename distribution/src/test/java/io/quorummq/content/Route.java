@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The queues through which messages reach one receiver. Names that begin with b are on the second shard. */
+/**
+ * The queues through which messages reach one receiver. Names that begin with b are on the second shard. The recordings
+ * of releases contain these names.
+ */
 record Route(int batch, Set<Step> steps, Wire receiver) {
     boolean has(Step step) {
         return steps.contains(step);

@@ -3,31 +3,23 @@ package io.quorummq.content;
 
 import io.quorummq.content.Route.Step;
 import io.quorummq.model.Client.RejectedException;
-import io.quorummq.testing.TestSeed;
 import io.quorummq.upgrade.ReleaseFixtures;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends batches of generated messages, restarts the node, and receives every message over every protocol. */
+/** Sends batches of generated messages and, after a restart of the node, receives every message over every protocol. */
 @SuppressWarnings("try") // See Link.
 final class SearchRound {
     static final String PROPERTY = "quorummq.test.content.";
@@ -35,91 +27,37 @@ final class SearchRound {
     private static final Logger LOG = LoggerFactory.getLogger(SearchRound.class);
     private static final Duration SILENCE_MAX =
             Duration.ofSeconds(Long.getLong(PROPERTY + "patience-seconds", Link.PATIENCE.toSeconds()));
-    private static final int JOURNAL_FILE_BYTES = 10 << 20;
     private static final int CONNECTIONS_MAX = 4;
-
-    /** Has room for values with 1,000 levels. */
-    private static final int STACK_BYTES = 16 << 20;
 
     /** The wait for something whose absence is no failure. */
     private static final Duration BRIEFLY = Duration.ofSeconds(5);
 
-    private final long seed;
-    private final int round;
     private final @Nullable ReleaseFixtures release;
-    private final boolean isEarly;
-    private final List<Wire> senders;
-    private final List<List<Specimen>> batches = new ArrayList<>();
-    private final Map<Route, Set<Integer>> confirmed = new LinkedHashMap<>();
+    private final List<List<Specimen>> batches;
+    private final Map<Route, Set<Integer>> confirmed;
+    private final List<Route> routes;
     private final Findings failures = new Findings();
     private final Findings rejections = new Findings();
 
-    /**
-     * Generates a round. One batch is only stored, and each step has another, which may take further steps.
-     *
-     * @param release the release that stores the messages, or null for the current build
-     */
-    SearchRound(long seed, int round, int batchSize, @Nullable ReleaseFixtures release) throws Exception {
-        this.seed = seed;
-        this.round = round;
+    /** Creates a round whose messages the given release stores, or the current build if that is null. */
+    SearchRound(RoundMessages messages, @Nullable ReleaseFixtures release) {
         this.release = release;
-        isEarly = release != null && release.compareTo(ReleaseFixtures.V0_3_0) < 0;
-        senders = List.copyOf(EnumSet.range(
-                Wire.AMQP, release == ReleaseFixtures.V0_1_0 ? Wire.CORE : isEarly ? Wire.OPENWIRE : Wire.MQTT));
-        var possible = EnumSet.range(Step.PAGE, isEarly ? Step.DEAD_LETTER : Step.OUTBOX);
-        var choose = new Choices(new SplittableRandom(new SplittableRandom(seed).nextLong() + round));
-        addBatch(choose, Set.of(), batchSize);
-        for (var step : possible) {
-            var steps = EnumSet.copyOf(possible);
-            steps.removeIf(other -> other != step && !choose.oneIn(4));
-            addBatch(choose, steps, batchSize);
-        }
+        batches = messages.batches();
+        confirmed = messages.confirmed();
+        routes = messages.routes();
     }
 
-    private void addBatch(Choices choose, Set<Step> steps, int size) throws Exception {
-        for (var receiver : Wire.values()) {
-            confirmed.put(new Route(batches.size(), steps, receiver), new TreeSet<>());
-        }
-        var generation = new FutureTask<>(() -> IntStream.range(0, size)
-                .mapToObj(number -> {
-                    var own = new Choices(choose.random().split());
-                    var sender = number == 0 || own.oneIn(2) ? Wire.AMQP : senders.get(own.below(senders.size()));
-                    var bytes = round > 0 && own.oneIn(600) ? JOURNAL_FILE_BYTES - 1000 + own.below(1500) : own.size();
-                    return Stream.generate(() -> new SpecimenGenerator(own, sender)
-                                    .message(number, bytes, steps.contains(Step.DELAY) ? 1 + own.below(3000) : 0))
-                            .filter(message -> !ReleaseFaults.destroy(release, message))
-                            .findFirst()
-                            .orElseThrow();
-                })
-                .toList());
-        new Thread(null, generation, "generator", STACK_BYTES).start();
-        batches.add(generation.get());
-    }
-
-    /** Returns the report of all failures, or an empty string. */
-    String run(Path directory) throws Exception {
-        var name = "content-" + (release == null ? round : release);
-        var logs = Path.of("target", "failed-clusters", name).toAbsolutePath();
-        try (var node = new SearchNode(directory.resolve(name), release)) {
-            attempt("the node fails", "node", () -> runOn(node));
-            if (!failures.isEmpty()) {
-                node.keepLogs(logs);
-            }
-        }
+    /** Returns the report of all failures as batch/message/receiver, or an empty string. */
+    String failures() {
         LOG.info(
-                "Round {} has {} confirmed sends. Rejected: {}",
-                round,
+                "The round has {} confirmed sends. Rejected: {}",
                 confirmed.values().stream().mapToInt(Set::size).sum(),
                 rejections.list(0));
-        return failures.isEmpty()
-                ? ""
-                : "Failures with -D%s=%d -D%sround=%d, as batch/message/receiver. The node's logs are in %s.%s%n"
-                        .formatted(TestSeed.PROPERTY, seed, PROPERTY, round, logs, failures.list(2));
+        return failures.list(2);
     }
 
-    private void runOn(SearchNode node) throws Exception {
-        var routes = List.copyOf(confirmed.keySet());
-        node.start(routes, senders);
+    void store(SearchNode node) throws InterruptedException {
+        node.split();
         inParallel(
                 "sending",
                 routes.stream().filter(route -> route.receiver() == Wire.AMQP),
@@ -129,9 +67,7 @@ final class SearchRound {
                 "dead-lettering",
                 routes.stream().filter(route -> route.has(Step.DEAD_LETTER)),
                 route -> () -> rejectHalf(node, route));
-        node.restart();
-        inParallel("receiving", routes.stream(), route -> () -> receive(node, route));
-        for (var sender : senders) {
+        for (var sender : Wire.SENDERS) {
             var outcomes = routes.stream()
                     .flatMap(route -> batches.get(route.batch()).stream()
                             .filter(message -> message.sender() == sender)
@@ -145,25 +81,23 @@ final class SearchRound {
         }
     }
 
+    void receive(SearchNode node) throws InterruptedException {
+        inParallel("receiving", routes.stream(), route -> () -> receive(node, route));
+    }
+
     private void send(SearchNode node, int batch) throws Exception {
-        var routes = confirmed.keySet().stream()
-                .filter(route -> route.batch() == batch)
-                .toList();
+        var targets = routes.stream().filter(route -> route.batch() == batch).toList();
         var links = new HashMap<String, Link>();
         try {
             for (var message : batches.get(batch)) {
-                node.requireAlive();
+                node.aliveCheck().run();
                 var key = message.sender() + " " + message.isCompressed();
                 if (!links.containsKey(key)) {
                     links.put(key, node.connect(message.sender(), message.isCompressed()));
                 }
-                if (release != null && links.get(key) instanceof AmqpLink link) {
-                    // Early releases never respond to some messages, which then may or may not arrive.
-                    link.awaitConfirmationsFor(BRIEFLY);
-                }
                 var number = message.content().number();
                 try {
-                    for (var route : routes) {
+                    for (var route : targets) {
                         links.get(key).send(route.first(), message);
                         confirmed.get(route).add(number);
                     }
@@ -203,12 +137,6 @@ final class SearchRound {
                     left > 0 && Instant.now().isBefore(end); ) {
                 left -= link.reject(route.rejecting()) ? 1 : 0;
             }
-        } catch (Exception e) {
-            if (!isEarly) {
-                throw e;
-            }
-            // Early releases cannot encode some annotations again. The current build must still deliver those messages.
-            rejections.add("the release cannot dead-letter a message", route.toString(), e.toString());
         }
     }
 
@@ -308,15 +236,15 @@ final class SearchRound {
                 route.steps() + " " + detail + "\n      message " + message);
     }
 
-    private void inParallel(String phase, Stream<Route> routes, Function<Route, Work> work)
+    private void inParallel(String phase, Stream<Route> chosen, Function<Route, Work> work)
             throws InterruptedException {
-        LOG.info("Round {} is {}", round, phase);
+        LOG.info("The round is {}", phase);
 
-        var threads = routes.map(route -> new Thread(
+        var threads = chosen.map(route -> new Thread(
                         null,
                         () -> attempt(phase + " fails", route.toString(), work.apply(route)),
                         route.last(),
-                        STACK_BYTES))
+                        RoundMessages.STACK_BYTES))
                 .toList();
         threads.forEach(Thread::start);
         for (var thread : threads) {
@@ -324,7 +252,7 @@ final class SearchRound {
         }
     }
 
-    private void attempt(String kind, String place, Work work) {
+    void attempt(String kind, String place, Work work) {
         try {
             work.run();
         } catch (Exception | Error e) {
@@ -333,7 +261,7 @@ final class SearchRound {
         }
     }
 
-    private interface Work {
+    interface Work {
         void run() throws Exception;
     }
 }

@@ -18,6 +18,9 @@ enum Wire {
     MQTT,
     REST;
 
+    /** The protocols of the acceptor, over which a round sends. */
+    static final List<Wire> SENDERS = List.of(AMQP, CORE, OPENWIRE, STOMP, MQTT);
+
     Link connect(Function<Port, InetSocketAddress> ports, Credential login, boolean compresses) throws Exception {
         var socket = ports.apply(this == REST ? Port.CMQ : Port.CORE);
         var endpoint = socket.getHostString() + ":" + socket.getPort();

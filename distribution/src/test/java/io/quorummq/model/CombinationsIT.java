@@ -4,11 +4,9 @@ package io.quorummq.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.config.InstallationDirectory;
-import io.quorummq.system.TestCluster;
 import io.quorummq.testing.LongGroup;
 import io.quorummq.testing.TestSeed;
 import io.quorummq.upgrade.OldRelease;
-import io.quorummq.upgrade.ReleaseFixtures;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +36,6 @@ import org.slf4j.LoggerFactory;
 final class CombinationsIT {
     private static final Logger LOG = LoggerFactory.getLogger(CombinationsIT.class);
     private static final String PROPERTY = "quorummq.test.model.";
-    static final String RELEASE_PROPERTY = PROPERTY + "release";
 
     private final AtomicInteger clusters = new AtomicInteger();
 
@@ -50,10 +47,9 @@ final class CombinationsIT {
     @Test
     @Timeout(value = 7, unit = TimeUnit.DAYS)
     void consumersGetWhatTheManualPromises() throws Exception {
-        var release = System.getProperty(RELEASE_PROPERTY);
-        installation = release == null
-                ? TestCluster.in(directory, "").settings().installation()
-                : OldRelease.assemble(ReleaseFixtures.valueOf(release), directory.resolve("release"));
+        installation = Boolean.getBoolean(PROPERTY + "release")
+                ? OldRelease.assemble(directory.resolve("release"))
+                : OldRelease.currentInstallation();
         var minutes = Integer.getInteger(PROPERTY + "minutes");
         var end = Instant.now().plus(Duration.ofMinutes(minutes == null ? 0 : minutes));
         var first = Integer.getInteger(PROPERTY + "round", 0);

@@ -228,11 +228,6 @@ final class ModelCluster implements AutoCloseable {
         return isSpread;
     }
 
-    /** Returns false for the earlier releases, in which a login consumes only on its own shard. */
-    boolean hasRemoteConsumers() {
-        return System.getProperty(CombinationsIT.RELEASE_PROPERTY) == null;
-    }
-
     /** Returns the text that precedes a name in its address. */
     String prefix() {
         return tenant.equals("default") ? "" : tenant + ".";

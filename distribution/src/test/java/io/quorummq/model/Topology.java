@@ -309,7 +309,7 @@ final class Topology implements AutoCloseable {
 
     /** Returns whether the manual requires a consumer to log in on the shard of its queue. */
     private boolean needsNearLogin() {
-        return Size.mayExceedForwardingLimit(scenario) || !cluster.hasRemoteConsumers();
+        return Size.mayExceedForwardingLimit(scenario);
     }
 
     JmsLibraryClient subscriber() {

@@ -27,7 +27,7 @@ final class DowngradedVerifiersIT {
 
     @Test
     void releaseReadsAVerifierAsAHash() throws Exception {
-        try (var old = OldRelease.classLoader(ReleaseFixtures.V0_5_0)) {
+        try (var old = OldRelease.classLoader()) {
             var isHashed = old.loadClass(HashedKey.class.getName()).getMethod("isHashed", String.class);
 
             assertThat(isHashed.invoke(null, VERIFIER)).isEqualTo(true);
@@ -37,7 +37,7 @@ final class DowngradedVerifiersIT {
     @Test
     @LongGroup.Upgrade
     void oldNodeRejectsAVerifierAsThePasswordAndServesOtherUsers(@TempDir Path directory) throws Exception {
-        var old = OldRelease.assemble(ReleaseFixtures.V0_5_0, directory.resolve("old"));
+        var old = OldRelease.assemble(directory.resolve("old"));
         var settings = ClusterSettings.plain(old, directory.resolve("nodes"))
                 .withNodes(1)
                 .withJavaOptions("-XX:TieredStopAtLevel=1 -Xmx256m -XX:ArchiveClassesAtExit=");

@@ -69,6 +69,15 @@ record NodeEndpoints(int httpPort, int adminPort, int acceptorPort, InstantSourc
         return response.body();
     }
 
+    boolean isReady() throws InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + adminPort + "/health/ready"));
+        try {
+            return HTTP.send(request.build(), BodyHandlers.discarding()).statusCode() == 200;
+        } catch (IOException notListening) {
+            return false;
+        }
+    }
+
     ConsoleClient console(Credential user) throws Exception {
         return ConsoleClient.of("127.0.0.1:" + adminPort).loggedIn(user);
     }

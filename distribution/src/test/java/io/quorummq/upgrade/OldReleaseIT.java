@@ -13,17 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that the build provides the libraries that each earlier release needs. */
+/** Tests that the build provides the libraries that the newest release needs. */
 final class OldReleaseIT {
-    @ParameterizedTest
-    @EnumSource
-    void librariesProvideAllClassesUsedByOldRelease(ReleaseFixtures release, @TempDir Path directory)
+    @Test
+    void librariesProvideAllClassesUsedByOldRelease(@TempDir Path directory)
             throws IOException {
-        var lib = OldRelease.assemble(release, directory.resolve("old"))
+        var lib = OldRelease.assemble(directory.resolve("old"))
                 .directory()
                 .resolve("lib");
         var classPath = new StringJoiner(File.pathSeparator);
@@ -34,9 +32,7 @@ final class OldReleaseIT {
         classPath.add("load-tools/target/classes").add("test-tools/target/classes");
         var words = new ArrayList<>(
                 List.of("--multi-release", "17", "--missing-deps", "--class-path", classPath.toString()));
-        try (var jars = Files.newDirectoryStream(OldRelease.files(release).resolve("lib"))) {
-            jars.forEach(jar -> words.add(jar.toString()));
-        }
+        OldRelease.jars().forEach(jar -> words.add(jar.toString()));
         var said = new StringWriter();
 
         var exitCode = ToolProvider.findFirst("jdeps")

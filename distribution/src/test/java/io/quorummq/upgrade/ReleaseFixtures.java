@@ -3,6 +3,7 @@ package io.quorummq.upgrade;
 
 import io.quorummq.config.Port;
 import io.quorummq.config.PortSettings;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.replication.ReplicationSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The fixtures that make.sh recorded for each earlier release: its own jars, the instance directories that it wrote, and
- * its commands, actions and configuration keys.
+ * The recordings of each release: the instance directories, backups and exports that it wrote. The newest release also
+ * has its jars, commands, actions and configuration keys.
  */
 public enum ReleaseFixtures {
     V0_1_0("0.1.0", 1, 3900, 16_411, 0),
@@ -20,6 +21,9 @@ public enum ReleaseFixtures {
     V0_3_0("0.3.0", 4, 3890, 16_441, 16_450),
     V0_4_0("0.4.0", 5, 3880, 16_464, 16_470),
     V0_5_0("0.5.0", 6, 3870, 16_491, 16_500);
+
+    /** The first credential of every recorded cluster. */
+    public static final Credential LOGIN = new Credential("AKIDstored", "secretKeyOfTheStored");
 
     static final Path DIRECTORY = Path.of("src/test/resources/old-release-files");
 
@@ -39,7 +43,7 @@ public enum ReleaseFixtures {
         this.pushPort = pushPort;
     }
 
-    static ReleaseFixtures newest() {
+    public static ReleaseFixtures newest() {
         return values()[values().length - 1];
     }
 
@@ -49,7 +53,7 @@ public enum ReleaseFixtures {
     }
 
     /** Returns the ports of the first recorded node, which a test may use while it holds the {@link ReleasePorts}. */
-    PortSettings ports() {
+    public PortSettings ports() {
         return ports;
     }
 
@@ -75,17 +79,29 @@ public enum ReleaseFixtures {
         return pushPort;
     }
 
+    /** Returns the files of a recorded node that no backup contains. Plugins exist from 0.4.0 on. */
+    String[] configurationFiles() {
+        return compareTo(V0_4_0) < 0
+                ? new String[] {"n1/etc/broker.xml"}
+                : new String[] {"n1/etc/broker.xml", "n1/lib/recorded/recorded-plugin.jar"};
+    }
+
     Path file(String name) {
         return DIRECTORY.resolve(version).resolve(name);
     }
 
     /** Unpacks the instance directories of a cluster, each into a subdirectory named after its node. */
     public void unpack(String cluster, Path directory) throws IOException, InterruptedException {
-        var tar = new ProcessBuilder("tar", "-xzf", file(cluster + ".tar.gz").toString(), "-C", directory.toString())
+        extract(cluster + ".tar.gz", directory);
+    }
+
+    /** Unpacks the archive with the given file name. */
+    public void extract(String archive, Path directory) throws IOException, InterruptedException {
+        var tar = new ProcessBuilder("tar", "-xf", file(archive).toString(), "-C", directory.toString())
                 .inheritIO()
                 .start();
         if (tar.waitFor() != 0) {
-            throw new IOException("tar cannot unpack " + cluster);
+            throw new IOException("tar cannot unpack " + archive);
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** The exclusive use of the fixed ports of a release's instances, among the tests of this and other processes. */
-final class ReleasePorts implements AutoCloseable {
+public final class ReleasePorts implements AutoCloseable {
     /** A file lock does not make the threads of one process wait for each other. */
     private static final Map<ReleaseFixtures, Semaphore> IN_THIS_PROCESS = new ConcurrentHashMap<>();
 
@@ -19,7 +19,7 @@ final class ReleasePorts implements AutoCloseable {
     private final FileChannel file;
 
     /** Waits until no other test uses the ports. */
-    ReleasePorts(ReleaseFixtures release) throws IOException, InterruptedException {
+    public ReleasePorts(ReleaseFixtures release) throws IOException, InterruptedException {
         permit = IN_THIS_PROCESS.computeIfAbsent(release, any -> new Semaphore(1, true));
         if (!permit.tryAcquire(10, TimeUnit.MINUTES)) {
             throw new IllegalStateException("another test has not released the ports of " + release);

@@ -84,7 +84,7 @@ abstract class RollingUpgradeContract {
     @BeforeEach
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void startOldNodesAndLoad() throws Exception {
-        old = OldRelease.assemble(ReleaseFixtures.newest(), directory.resolve("old"));
+        old = OldRelease.assemble(directory.resolve("old"));
         today = OldRelease.currentInstallation();
         var settings = ClusterSettings.plain(old, directory.resolve("nodes"))
                 .withShards(2)

@@ -1,13 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.control.metadata.ReplicatedFeatureLevel;
-import io.quorummq.control.protocol.ClusterStatus;
-import io.quorummq.control.protocol.JsonCodec;
 import io.quorummq.testing.LongGroup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,10 +101,7 @@ final class SameBehaviorIT {
 
     private static InstanceDirectory start(NodeProcesses nodes) throws IOException {
         var home = nodes.start(OldRelease.currentInstallation(), "n1");
-        await().atMost(NodeProcesses.PATIENCE).untilAsserted(() -> {
-            var status = nodes.assertSucceeds(home, "cluster", "status", "--json");
-            assertThat(JsonCodec.parse(status, ClusterStatus.class).level()).isEqualTo(ReplicatedFeatureLevel.OWN);
-        });
+        nodes.awaitLevel(home, ReplicatedFeatureLevel.OWN);
         nodes.awaitSuccess(home, "queue", "show", "DLQ");
         return home;
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
+import static io.quorummq.upgrade.ReleaseFixtures.LOGIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,7 +33,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -46,10 +46,6 @@ import org.apache.qpid.jms.JmsConnectionFactory;
  * client of each kind. The nodes' clock can be advanced while they are stopped.
  */
 final class StoredCluster implements AutoCloseable, InstantSource {
-    static final Credential LOGIN = new Credential("AKIDstored", "secretKeyOfTheStored");
-    /** The files of a recorded node that no backup contains. */
-    static final String[] CONFIGURATION = {"n1/etc/broker.xml", "n1/lib/recorded/recorded-plugin.jar"};
-
     private static final Duration START_MAX = Duration.ofMinutes(2);
     private static final String FACTS = "facts.properties";
     private static final String RESTORED = "restored";
@@ -104,7 +100,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     static StoredCluster empty(ReleaseFixtures release, Path recording, Path directory) throws Exception {
         create(release, directory);
         copy(recording, directory, FACTS);
-        copy(recording, directory, CONFIGURATION);
+        copy(recording, directory, release.configurationFiles());
         return open(release, "empty", directory, false);
     }
 
@@ -117,10 +113,9 @@ final class StoredCluster implements AutoCloseable, InstantSource {
 
     /** Creates the instance n1 of the current version, with the ports and the first credential of a recording. */
     static InstanceDirectory create(ReleaseFixtures release, Path directory) {
-        var login = Map.of("QUORUMMQ_SECRET_ID", LOGIN.secretId(), "QUORUMMQ_SECRET_KEY", LOGIN.secretKey());
         return new ClusterInitializer(
                         new InstallationDirectory(Path.of("..").toAbsolutePath().normalize()),
-                        new InitialCredentialProvider(login, new SecureRandom()),
+                        new InitialCredentialProvider(NodeProcesses.LOGIN_VARIABLES, new SecureRandom()),
                         InstantSource.system())
                 .createSingleNode(directory.resolve("n1"), ClusterPlan.singleNode(release.ports(), false));
     }

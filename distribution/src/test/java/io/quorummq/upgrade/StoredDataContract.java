@@ -55,16 +55,18 @@ abstract class StoredDataContract {
         this.furtherQueues = furtherQueues;
     }
 
-    /** Returns the stored clusters of a release. JUnit closes each one before it opens the next. */
-    static Stream<StoredCluster> clustersOf(ReleaseFixtures release, Path directory) {
-        return clustersOf(release, directory, "one-node", "three-nodes");
-    }
-
+    /** Returns the stored clusters of a release, and restores the archive "backup". JUnit closes each one before it opens the next. */
     static Stream<StoredCluster> clustersOf(ReleaseFixtures release, Path directory, String... archives) {
         return Stream.of(archives).map(archive -> {
             try {
-                return StoredCluster.withStoredClock(
-                        release, archive, Files.createDirectory(directory.resolve(archive)));
+                var own = Files.createDirectory(directory.resolve(archive));
+                if (!archive.equals("backup")) {
+                    return StoredCluster.withStoredClock(release, archive, own);
+                }
+                release.unpack("one-node", own);
+                release.unpack(archive, own);
+                return StoredCluster.restored(
+                        release, own.resolve(archive), own, own.resolve("restored"), release.configurationFiles());
             } catch (Exception e) {
                 throw new IllegalStateException(e);
             }
@@ -174,9 +176,8 @@ abstract class StoredDataContract {
     @Test
     void unconsumedPagedMessagesAreDeliveredOnceInOrder() throws JMSException {
         assertThat(texts(received(cluster.core(), "paged", 150)))
-                .extracting(text -> text.replaceAll(" x+", ""))
                 .containsExactlyElementsOf(
-                        IntStream.range(50, 200).mapToObj(Integer::toString).toList());
+                        IntStream.range(50, 200).mapToObj(i -> i + " " + "x".repeat(1000)).toList());
     }
 
     @Test

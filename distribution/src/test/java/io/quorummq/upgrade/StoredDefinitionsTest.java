@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
-import static io.quorummq.upgrade.StoredCluster.LOGIN;
+import static io.quorummq.upgrade.ReleaseFixtures.LOGIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.cli.InProcessCommand;
 import io.quorummq.control.protocol.JsonCodec;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.testing.LongGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,27 +18,39 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that the definitions that release 0.5.0 exported from its recorded node can be imported into a new cluster. */
+/** Tests that the definitions that a release exported from its recorded node can be imported into a new cluster. */
 @Tag("slow")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class StoredDefinitionsTest {
-    private static final ReleaseFixtures RELEASE = ReleaseFixtures.V0_5_0;
     private static final List<String> NAMES =
             List.of("tenantName", "subscriptionName", "queueName", "topicName", "secretId");
 
+    @TempDir
+    private Path directory;
+
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void importCreatesEverythingThatWasExported(@TempDir Path directory) throws Exception {
+    void exportOfTheNewestReleaseIsImportedWhole() throws Exception {
+        exportIsImportedWhole(ReleaseFixtures.newest());
+    }
+
+    /** The first release had no export. */
+    @LongGroup.Upgrade
+    @ParameterizedTest
+    @EnumSource(from = "V0_2_0", to = "V0_4_0")
+    void exportIsImportedWhole(ReleaseFixtures release) throws Exception {
         var saved = Files.createDirectory(directory.resolve("saved"));
-        RELEASE.unpack("one-node", saved);
-        var recorded = Files.readString(RELEASE.file("definitions.json"));
+        release.unpack("one-node", saved);
+        var recorded = Files.readString(release.file("definitions.json"));
         // An export never has the key of a subscription.
         var file = Files.writeString(
                 directory.resolve("old.json"),
                 recorded.replace("\"signed\": true", "\"signed\": true, \"signatureKey\": \"keyOfTheSubscription\""));
         var exported = directory.resolve("new.json");
 
-        try (var cluster = StoredCluster.empty(RELEASE, saved, directory.resolve("new"))) {
+        try (var cluster = StoredCluster.empty(release, saved, directory.resolve("new"))) {
             cluster.awaitCurrentLevel();
             var home = cluster.homes().get(0);
             var result = InProcessCommand.run(
@@ -48,7 +62,8 @@ final class StoredDefinitionsTest {
                     "--allow-short-keys",
                     "--default-role=quorummq-full-access");
             assertThat(result.exitCode()).as(result.output()).isZero();
-            cluster.command("definitions", "export", exported.toString(), "--all-tenants", "--secrets");
+            var scope = recorded.contains("\"tenants\"") ? "--all-tenants" : "--tenant=default";
+            cluster.command("definitions", "export", exported.toString(), scope, "--secrets");
 
             var differences = new SoftAssertions();
             assertIncludes(
@@ -57,8 +72,11 @@ final class StoredDefinitionsTest {
                     JsonCodec.parse(Files.readString(exported), Object.class),
                     JsonCodec.parse(recorded, Object.class));
             differences.assertAll();
-            AccessTable.measure(cluster.endpoints(), LOGIN)
-                    .assertEquals("The access", AccessTable.upgraded(AccessTable.WITH_SETTINGS));
+            cluster.endpoints().require(new Credential("AKIDadded", "secondKeyOfTheAdded"), "GET /queues/traced");
+            if (release.compareTo(ReleaseFixtures.V0_5_0) >= 0) {
+                AccessTable.measure(cluster.endpoints(), LOGIN)
+                        .assertEquals("The access", AccessTable.upgraded(AccessTable.WITH_SETTINGS));
+            }
         }
     }
 

@@ -20,6 +20,6 @@ final class StoredLevel1DataTest extends StoredDataContract {
     }
 
     static Stream<StoredCluster> clusters() {
-        return clustersOf(ReleaseFixtures.V0_1_0, directory);
+        return clustersOf(ReleaseFixtures.V0_1_0, directory, "one-node", "three-nodes");
     }
 }

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Test;
 
 /** The compatibility tests for the data that {@code FillLevel3.java} stored, with each release from feature level 3. */
 abstract class StoredLevel3DataContract extends StoredDataContract {
-    private static final String USER = StoredCluster.LOGIN.secretId();
-    private static final String KEY = StoredCluster.LOGIN.secretKey();
+    private static final String USER = ReleaseFixtures.LOGIN.secretId();
+    private static final String KEY = ReleaseFixtures.LOGIN.secretKey();
 
     private static final List<String> QUEUES =
             List.of("fruit", "half", "half-of-writer", "kept", "north", "other-protocols", "traced");

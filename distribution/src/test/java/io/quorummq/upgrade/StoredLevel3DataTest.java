@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that the instance directories of the release with feature level 3 open with all their data. */
+/** Tests that the instance directories and the backup of the release with feature level 3 open with all their data. */
 @ParameterizedClass
 @MethodSource("clusters")
 @LongGroup.Upgrade
@@ -22,6 +22,6 @@ final class StoredLevel3DataTest extends StoredLevel3DataContract {
     }
 
     static Stream<StoredCluster> clusters() {
-        return clustersOf(ReleaseFixtures.V0_2_0, directory);
+        return clustersOf(ReleaseFixtures.V0_2_0, directory, "one-node", "three-nodes", "backup");
     }
 }

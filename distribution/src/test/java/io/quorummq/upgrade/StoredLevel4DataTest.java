@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that the sharded instance directories of the release with feature level 4 open with all their data, including
+ * Tests that the sharded instance directories and the backup of the release with feature level 4 open with all their data, including
  * what {@code FillLevel4.java} stored.
  */
 @ParameterizedClass
@@ -25,6 +25,6 @@ final class StoredLevel4DataTest extends StoredLevel4DataContract {
     }
 
     static Stream<StoredCluster> clusters() {
-        return clustersOf(ReleaseFixtures.V0_3_0, directory);
+        return clustersOf(ReleaseFixtures.V0_3_0, directory, "one-node", "three-nodes", "backup");
     }
 }

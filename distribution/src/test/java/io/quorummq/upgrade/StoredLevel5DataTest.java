@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that the instance directories of release 0.4.0 open with all their data, including what
+ * Tests that the instance directories and the backup of release 0.4.0 open with all their data, including what
  * {@code FillLevel5.java} stored.
  */
 @ParameterizedClass
@@ -25,6 +25,6 @@ final class StoredLevel5DataTest extends StoredLevel5DataContract {
     }
 
     static Stream<StoredCluster> clusters() {
-        return clustersOf(ReleaseFixtures.V0_4_0, directory);
+        return clustersOf(ReleaseFixtures.V0_4_0, directory, "one-node", "three-nodes", "backup");
     }
 }

@@ -2,7 +2,6 @@
 package io.quorummq.upgrade;
 
 import io.quorummq.testing.LongGroup;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,20 +21,6 @@ final class StoredLevel6ClusterTest extends StoredLevel6DataContract {
     }
 
     static Stream<StoredCluster> clusters() {
-        return Stream.concat(
-                clustersOf(RELEASE, directory, "three-nodes"),
-                Stream.of("backup").map(StoredLevel6ClusterTest::restore));
-    }
-
-    private static StoredCluster restore(String archive) {
-        try {
-            var saved = Files.createDirectory(directory.resolve("saved"));
-            RELEASE.unpack("one-node", saved);
-            RELEASE.unpack(archive, saved);
-            return StoredCluster.restored(
-                    RELEASE, saved.resolve(archive), saved, directory.resolve("restored"), StoredCluster.CONFIGURATION);
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
+        return clustersOf(RELEASE, directory, "three-nodes", "backup");
     }
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
-import static io.quorummq.upgrade.StoredCluster.LOGIN;
+import static io.quorummq.upgrade.ReleaseFixtures.LOGIN;
 import static io.quorummq.upgrade.StoredDataContract.received;
 import static io.quorummq.upgrade.StoredDataContract.texts;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
+import io.quorummq.config.PortSettings;
 import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAException;
@@ -102,7 +104,7 @@ final class StoredSitesIT {
     @Test
     void upgradedStandbyFollowsItsPrimaryAndSwitchesOver() throws Exception {
         var version =
-                release == ReleaseFixtures.newest() ? OldRelease.assemble(release, directory.resolve("old")) : current;
+                release == ReleaseFixtures.newest() ? OldRelease.assemble(directory.resolve("old")) : current;
         var primary = nodes.start(version, "primary");
         var standby = nodes.start(current, "standby");
         nodes.awaitSuccess(primary, "queue", "show", "timeline");
@@ -116,8 +118,8 @@ final class StoredSitesIT {
     }
 
     private void restoreUntil(String time) throws IOException, InterruptedException {
-        var instance =
-                nodes.create("restored", portOffset, release.ports().named().get(Port.RAFT) + 1);
+        var raftPort = release.ports().named().get(Port.RAFT) + 1;
+        var instance = nodes.create(current, "restored", new PortSettings(portOffset, Map.of(Port.RAFT, raftPort)));
         var home = instance.directory();
         nodes.assertSucceeds(instance, "restore", directory.resolve("backups").toString(), "--until", time);
         // A restore brings back neither the configuration nor the plugins.

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
-import static io.quorummq.upgrade.StoredCluster.LOGIN;
+import static io.quorummq.upgrade.ReleaseFixtures.LOGIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -1,9 +1,5 @@
 #!/bin/sh
-# Records a release in the directory named after its version: its own jars, its stored instance directories, interface.txt,
-# properties.txt, and the results in session.txt. The requests in session.txt, keys.txt and command-lines.txt are written by hand.
-# From 0.4.0 on, it also records libraries.txt, node-commands.txt, and two sites with a log archive. The samples in
-# command-responses.txt are written first too, and the release encodes them again.
-# From 0.5.0 on, it also records backups, a definitions export, and a node without security settings.
+# Records a release in the directory named after its version. README.md describes the files, and names those to write first.
 # Usage: make.sh VERSION INSTALLATION
 set -eu
 
@@ -18,12 +14,8 @@ trap 'kill $nodes $filler 2>/dev/null || :; wait; rm -rf "$scratch"' EXIT
 export QUORUMMQ_SECRET_ID=AKIDstored QUORUMMQ_SECRET_KEY=secretKeyOfTheStored
 # Each release has ports of its own, so that their tests can run at the same time. Shard ports are 10 apart.
 case $1 in
-    0.1.0) level=1 offset=3900 raft_port=16411 ;;
-    0.2.0) level=3 offset=3910 raft_port=16421 push_port=16430 ;;
-    0.3.0) level=4 offset=3890 raft_port=16441 push_port=16450 ;;
-    0.4.0) level=5 offset=3880 raft_port=16464 push_port=16470 ;;
-    0.5.0) level=6 offset=3870 raft_port=16491 push_port=16500 ;;
-    *) echo "make.sh: add the feature level and the ports of version $1 to this script" >&2 && exit 2 ;;
+    0.5.0) offset=3870 raft_port=16491 push_port=16500 ;;
+    *) echo "make.sh: add the ports of version $1 to this script" >&2 && exit 2 ;;
 esac
 unchecked_sends='<property key="check-remote-sends" value="false"/></broker-plugin>'
 mqtt_client=$HOME/.m2/repository/org/eclipse/paho/org.eclipse.paho.client.mqttv3/1.2.5/org.eclipse.paho.client.mqttv3-1.2.5.jar
@@ -47,7 +39,7 @@ configure() {
           <queue name="copies"/>\
         </anycast>\
       </address>' "$1/etc/broker.xml"
-    [ "$level" = 1 ] || sed -i -e 's/protocols=CORE,AMQP;/protocols=CORE,AMQP,OPENWIRE,STOMP,MQTT;/' \
+    sed -i -e 's/protocols=CORE,AMQP;/protocols=CORE,AMQP,OPENWIRE,STOMP,MQTT;/' \
         -e '/ReplicationPlugin/a <property key="rehearsals" value="0"/>' \
         -e 's/push.allowed.networks:/&127.0.0.1/' -e '/<address-settings>/i\
     <security-settings>\
@@ -157,7 +149,7 @@ copy_installation() {
     cp -R "$installation/bin" "$installation/etc" "$release/installation"
     version=$(basename "$installation"/lib/distribution-*.jar .jar)
     cp "$installation"/lib/*-"${version#distribution-}".jar "$release/installation/lib"
-    [ "$level" -lt 5 ] || (cd "$installation/lib" && printf '%s\n' *.jar) | grep -vF -- "-${version#distribution-}.jar" |
+    (cd "$installation/lib" && printf '%s\n' *.jar) | grep -vF -- "-${version#distribution-}.jar" |
         LC_ALL=C sort >"$release/libraries.txt"
 }
 
@@ -167,19 +159,19 @@ store() {
     shift
     for home in "$@"; do
         configure "$home"
-        [ "$level" -lt 5 ] || deploy_plugin "$home"
-        [ "$level" -lt 6 ] || configure_level_6 "$home"
+        deploy_plugin "$home"
+        configure_level_6 "$home"
     done
     start "$@"
     "$1/bin/quorummq" credential add AKIDadded --secret-key=keyOfTheAdded
     "$1/bin/quorummq" credential add AKIDremoved --secret-key=keyOfTheRemoved
     "$1/bin/quorummq" credential remove AKIDremoved
     java -cp "$installation/lib/*" "$here/Fill.java" "$offset" $# "$directory/facts.properties"
-    [ "$level" = 1 ] || fill_level_3 "$@"
-    [ "$level" -lt 4 ] || fill_level_4 "$@"
-    [ "$level" -lt 5 ] || fill_level_5 "$@"
-    [ "$level" -lt 6 ] || fill_level_6 "$@"
-    [ "$level" -lt 6 ] || [ $# -gt 1 ] || store_copies "$1"
+    fill_level_3 "$@"
+    fill_level_4 "$@"
+    fill_level_5 "$@"
+    fill_level_6 "$@"
+    [ $# -gt 1 ] || store_copies "$1"
     stop
     pack "$@"
 }
@@ -220,7 +212,7 @@ store_sites() {
     "$installation/bin/quorummq" create $directory/primary --port-offset "$offset" --raft-port "$raft_port" --shards 2
     configure $directory/primary
     deploy_plugin $directory/primary
-    [ "$level" -lt 6 ] || configure_level_6 $directory/primary
+    configure_level_6 $directory/primary
     mkdir $directory/backups
     export QUORUMMQ_BACKUP_DIRECTORY="$scratch/$directory/backups" QUORUMMQ_BACKUP_ARCHIVE_SECONDS=86400
     start $directory/primary
@@ -237,7 +229,7 @@ store_sites() {
     await $primary standby status
     : >$directory/facts.properties
     fill_level_5 $directory/primary
-    [ "$level" -lt 6 ] || fill_level_6 $directory/primary
+    fill_level_6 $directory/primary
     $primary queue create timeline msgRetentionSeconds=none
     $primary send timeline before
     sleep 3
@@ -245,7 +237,7 @@ store_sites() {
     sleep 3
     $primary send timeline after
     # Unlike the one in backup.tar.gz, this backup has no applied configuration, and therefore no security settings.
-    [ "$level" -lt 6 ] || $primary backup "$scratch/$directory/manual-backup"
+    $primary backup "$scratch/$directory/manual-backup"
     # The archive and the standby are normally less than a second behind.
     sleep 5
     $primary standby status
@@ -265,19 +257,15 @@ pack() {
 copy_installation
 cd "$scratch"
 programs=$here/../../java/io/quorummq/upgrade
-javac -d classes -cp "$installation/lib/*" "$programs/PublicInterface.java" "$programs/Session.java"
-[ "$level" = 1 ] || javac -d classes -cp "$installation/lib/*" "$programs/Mqtt5Connection.java"
-[ "$level" -lt 6 ] || store_without_settings
-if [ "$level" -ge 5 ]; then
-    javac --release 17 -d plugin -cp "$installation"/lib/quorummq-plugin-api-*.jar "$here/RecordedPlugin.java"
-    jar --create --no-manifest --file recorded-plugin.jar -C plugin .
-    java -cp "$installation/lib/*" "$here/NodeCommands.java" "$release"
-    store_sites
-fi
+javac -d classes -cp "$installation/lib/*" "$programs/PublicInterface.java" "$programs/Session.java" "$programs/Mqtt5Connection.java"
+store_without_settings
+javac --release 17 -d plugin -cp "$installation"/lib/quorummq-plugin-api-*.jar "$here/RecordedPlugin.java"
+jar --create --no-manifest --file recorded-plugin.jar -C plugin .
+java -cp "$installation/lib/*" "$here/NodeCommands.java" "$release"
+store_sites
 
 # The shards' ports follow from the Raft port, and with the default they would be those of other releases.
-set --
-[ "$level" -lt 4 ] || set -- --shards 2 --raft-port "$raft_port"
+set -- --shards 2 --raft-port "$raft_port"
 "$installation/bin/quorummq" create one-node/n1 --port-offset "$offset" "$@"
 store one-node one-node/n1
 
@@ -290,6 +278,5 @@ stop
 java -cp "classes:$installation/lib/*:$installation/lib/tools/*" io.quorummq.upgrade.PublicInterface >"$release/interface.txt"
 grep -o '[$]{quorummq[^}]*}' "$installation/etc/broker.xml" | sort -u >"$release/properties.txt"
 
-[ "$level" -ge 4 ] || set -- --raft-port "$raft_port"
 "$installation/bin/quorummq" create three-nodes --nodes 3 --port-offset "$offset" "$@"
 store three-nodes three-nodes/n1 three-nodes/n2 three-nodes/n3

@@ -75,10 +75,10 @@ public final class NodeProcesses implements AutoCloseable {
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(500))
                 .failFast(this::requireAlive)
-                .untilAsserted(() -> assertThat(
-                                NodeEndpoints.atOffset(ports.offset()).isReady())
-                        .as(this::output)
-                        .isTrue());
+                .untilAsserted(
+                        () -> assertThat(NodeEndpoints.atOffset(ports.offset()).isReady())
+                                .as(this::output)
+                                .isTrue());
     }
 
     /** Fails if a node has exited. */

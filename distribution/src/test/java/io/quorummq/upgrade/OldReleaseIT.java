@@ -19,11 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that the build provides the libraries that the newest release needs. */
 final class OldReleaseIT {
     @Test
-    void librariesProvideAllClassesUsedByOldRelease(@TempDir Path directory)
-            throws IOException {
-        var lib = OldRelease.assemble(directory.resolve("old"))
-                .directory()
-                .resolve("lib");
+    void librariesProvideAllClassesUsedByOldRelease(@TempDir Path directory) throws IOException {
+        var lib = OldRelease.assemble(directory.resolve("old")).directory().resolve("lib");
         var classPath = new StringJoiner(File.pathSeparator);
         try (var jars = Files.newDirectoryStream(lib, Files::isSymbolicLink)) {
             jars.forEach(jar -> classPath.add(jar.toString()));

@@ -176,8 +176,9 @@ abstract class StoredDataContract {
     @Test
     void unconsumedPagedMessagesAreDeliveredOnceInOrder() throws JMSException {
         assertThat(texts(received(cluster.core(), "paged", 150)))
-                .containsExactlyElementsOf(
-                        IntStream.range(50, 200).mapToObj(i -> i + " " + "x".repeat(1000)).toList());
+                .containsExactlyElementsOf(IntStream.range(50, 200)
+                        .mapToObj(i -> i + " " + "x".repeat(1000))
+                        .toList());
     }
 
     @Test

@@ -103,8 +103,7 @@ final class StoredSitesIT {
     /** A standby is upgraded before its primary, so it has to work with the newest release. Older sites are upgraded together. */
     @Test
     void upgradedStandbyFollowsItsPrimaryAndSwitchesOver() throws Exception {
-        var version =
-                release == ReleaseFixtures.newest() ? OldRelease.assemble(directory.resolve("old")) : current;
+        var version = release == ReleaseFixtures.newest() ? OldRelease.assemble(directory.resolve("old")) : current;
         var primary = nodes.start(version, "primary");
         var standby = nodes.start(current, "standby");
         nodes.awaitSuccess(primary, "queue", "show", "timeline");

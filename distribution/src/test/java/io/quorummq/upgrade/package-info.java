@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Compatibility tests that run the product alongside earlier releases and on their stored files. */
+/** Compatibility tests that run the product alongside the newest release, and on the stored files of every release. */
 @NullMarked
 package io.quorummq.upgrade;
 

@@ -16,6 +16,7 @@
     <module>distribution/test-support</module>
     <module>core/plugin-api</module>
     <module>core/rules</module>
+    <module>core/gateway</module>
     <module>core</module>
     <module>core/plugins</module>
     <module>ratis-replication</module>
@@ -143,6 +144,11 @@
       <dependency>
         <groupId>io.quorummq</groupId>
         <artifactId>rules</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>gateway</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,6 +22,10 @@
       <artifactId>rules</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.quorummq</groupId>
+      <artifactId>gateway</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-server</artifactId>
     </dependency>

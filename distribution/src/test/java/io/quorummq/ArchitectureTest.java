@@ -49,8 +49,9 @@ final class ArchitectureTest {
     private static final String ENGINE = "io.quorummq.core.artemis";
     /** The package groups of the engine. Each may depend only on those before it. */
     private static final List<String> ENGINE_GROUPS = List.of(
-            "extension",
             "tls",
+            "gateway",
+            "extension",
             "message",
             "connection",
             "storage",
@@ -62,7 +63,7 @@ final class ArchitectureTest {
             "protocol",
             "configuration",
             "login",
-            "gateway",
+            "acceptor",
             "reload",
             "split",
             "survey",

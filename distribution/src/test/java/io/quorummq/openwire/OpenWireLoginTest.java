@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.openwire;
 
+import org.apache.activemq.artemis.api.core.TransportConfiguration;
+import io.quorummq.core.artemis.acceptor.ConfiguredLogins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBufUtil;
@@ -31,7 +33,7 @@ final class OpenWireLoginTest {
     private static final byte[] FIRST_BYTES = {0, 0, 0, 14, 1, 'A', 'c', 't'};
 
     private final LoginScanner scanner =
-            new LoginScanner(new OpeningSettings(protocol -> true, List::of, () -> "", InstantSource.system()));
+            new LoginScanner(new OpeningSettings(new ConfiguredLogins(new TransportConfiguration()), () -> true, () -> "", InstantSource.system()));
 
     @Test
     void gatewayGreetsLikeTheEngine() throws IOException {

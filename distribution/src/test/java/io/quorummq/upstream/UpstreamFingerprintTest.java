@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 final class UpstreamFingerprintTest {
     private static final Path FINGERPRINTS = Path.of("src/test/resources/upstream/fingerprints.txt");
     private static final Path PAGE = Path.of("../docs/internals/upstream-dependencies.md");
-    private static final List<String> MODULES = List.of("core", "ratis-replication");
+    private static final List<String> MODULES = List.of("core/gateway", "core",  "ratis-replication");
     private static final Pattern FIELD_ACCESS = Pattern.compile("(?:Artemis|Ratis)Fields\\.[A-Z]");
 
     /** Every private field adds to the cost of an upgrade. Lower this number when one is removed, and never raise it lightly. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import io.quorummq.core.artemis.acceptor.GatewayConfiguration;
 import io.quorummq.control.layout.LayoutLoginRouting;
 import io.quorummq.control.routing.ClientRouter;
 import io.quorummq.control.routing.RelayPortService;
@@ -20,7 +21,7 @@ record ClientPorts(
     static ClientPorts of(NodeResources node, ClusterMetadata metadata) {
         var layout = metadata.layout();
         var relay = node.relaySettings();
-        var gateway = new Gateway(node.configuration(), node.budget(), System::nanoTime);
+        var gateway = new Gateway(GatewayConfiguration.of(node.configuration(), node.budget()), System::nanoTime);
         gateway.routeByLogin(new LayoutLoginRouting(
                 layout,
                 metadata.credentials(),

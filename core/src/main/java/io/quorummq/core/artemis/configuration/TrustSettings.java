@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
+import io.quorummq.core.artemis.gateway.TrustedProxies;
 import io.quorummq.core.ConfigurationException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.acceptor.EngineAcceptors;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.configuration.AcceptorChecks;
@@ -350,7 +351,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
      * @throws ConfigurationException if a configured component cannot be loaded
      */
     public void start(Gateway gateway, int shard) {
-        var acceptors = gateway.installIn(server.getServiceRegistry(), shard, credentials.externalLogins());
+        var acceptors =
+                EngineAcceptors.installIn(server.getServiceRegistry(), gateway.slots(shard), credentials.externalLogins());
         load();
         acceptors.open();
     }

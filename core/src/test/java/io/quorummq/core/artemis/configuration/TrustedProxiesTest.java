@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.artemis.gateway.TrustedProxies;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

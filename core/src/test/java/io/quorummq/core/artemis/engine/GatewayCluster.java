@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.artemis.acceptor.GatewayConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.gateway.Gateway;
@@ -88,7 +89,7 @@ public final class GatewayCluster implements AutoCloseable {
                             ":" + port + "?" + found.group(1).replaceFirst(":" + OWN_PORT + "$", ":" + port)));
         }
         var file = Files.writeString(home.resolve("gateway.xml"), xml);
-        var gateway = new Gateway(BrokerConfiguration.read(file, home), budget, nanos::get);
+        var gateway = new Gateway(GatewayConfiguration.of(BrokerConfiguration.read(file, home), budget), nanos::get);
         gateways.add(gateway);
         gateway.route(Route.HOLD);
         return gateway;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorummq.core.artemis.acceptor.GatewayConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.FreePort;
@@ -132,7 +133,8 @@ final class CoreHandshakeRefusalTest {
     private byte giveUpNextConnection() throws IOException {
         try (var client = proxy.accept();
                 var frozenLeader = listener();
-                var gateway = new Gateway(configuration, EngineSettings.DEFAULT.budget(), System::nanoTime)) {
+                var gateway = new Gateway(
+                        GatewayConfiguration.of(configuration, EngineSettings.DEFAULT.budget()), System::nanoTime)) {
             gateway.openRelayPort(new RelaySettings("n2", UUID.randomUUID(), "127.0.0.1", 0, null));
             gateway.route(Route.relay("127.0.0.1", frozenLeader.getLocalPort()));
             var handshake = new ByteArrayOutputStream();

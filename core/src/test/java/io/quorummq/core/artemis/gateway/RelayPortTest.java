@@ -5,7 +5,6 @@ import static io.quorummq.core.artemis.engine.GatewayCluster.HOST;
 import static io.quorummq.core.artemis.engine.GatewayCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.artemis.connection.flow.RelayPacing;
 import io.quorummq.core.artemis.engine.FreePort;
 import io.quorummq.core.artemis.engine.GatewayClient;
 import io.quorummq.core.artemis.engine.GatewayCluster;

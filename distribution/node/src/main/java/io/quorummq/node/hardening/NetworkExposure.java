@@ -10,7 +10,7 @@ import io.quorummq.core.artemis.LoginPlugin;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
 import io.quorummq.core.artemis.configuration.TrustSettings;
-import io.quorummq.core.artemis.configuration.TrustedProxies;
+import io.quorummq.core.artemis.gateway.TrustedProxies;
 import io.quorummq.core.artemis.login.JaasDomains;
 import io.quorummq.core.artemis.login.LoginModuleEntry;
 import io.quorummq.core.login.LoginSettings;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.routing;
 
+import io.quorummq.core.artemis.acceptor.GatewayConfiguration;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -158,10 +159,9 @@ final class RelayPortServiceTest {
     }
 
     private RelayPortService service(InstanceDirectory home) throws IOException {
-        var gateway = new Gateway(
+        var gateway = new Gateway(GatewayConfiguration.of(
                 BrokerConfiguration.read(home.brokerXml(), home.directory()),
-                MemoryBudget.ofThisProcess(),
-                System::nanoTime);
+                MemoryBudget.ofThisProcess()), System::nanoTime);
         opened.push(gateway);
         var peers = new GrpcPeerClient(CLUSTER, null, Runnable::run);
         opened.push(peers);

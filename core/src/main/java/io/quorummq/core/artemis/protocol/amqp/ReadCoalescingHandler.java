@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.protocol.amqp;
 
 import io.netty.channel.Channel;
-import io.quorummq.core.artemis.connection.flow.RelayPacing;
+import io.quorummq.core.artemis.gateway.RelayPacing;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.protocol.amqp;
 
 import io.netty.channel.Channel;
 import io.quorummq.core.artemis.connection.handshake.LeaderRedirects;
-import io.quorummq.core.artemis.connection.handshake.RedirectAddress;
+import io.quorummq.core.artemis.gateway.RedirectAddress;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.Map;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;

@@ -7,12 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorummq.core.artemis.acceptor.ConfiguredLogins;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CreateSessionMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.Ping;
@@ -34,7 +35,10 @@ final class LoginScannerTest {
 
     static LoginScanner newScanner() {
         return new LoginScanner(new OpeningSettings(
-                protocol -> true, () -> List.of("PLAIN"), () -> "node", InstantSource.fixed(Instant.EPOCH)));
+                new ConfiguredLogins(new TransportConfiguration()),
+                () -> true,
+                () -> "node",
+                InstantSource.fixed(Instant.EPOCH)));
     }
 
     /** Each opening ends with the last byte that is needed to find the user {@code bob}. */

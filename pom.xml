@@ -18,6 +18,7 @@
     <module>core/rules</module>
     <module>core/gateway</module>
     <module>core</module>
+    <module>core/openwire</module>
     <module>core/plugins</module>
     <module>ratis-replication</module>
     <module>ratis-replication/control-plane</module>
@@ -154,6 +155,17 @@
       <dependency>
         <groupId>io.quorummq</groupId>
         <artifactId>core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>openwire</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -39,8 +39,8 @@
       <artifactId>artemis-mqtt-protocol</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.artemis</groupId>
-      <artifactId>artemis-openwire-protocol</artifactId>
+      <groupId>io.quorummq</groupId>
+      <artifactId>openwire</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.qpid</groupId>

@@ -21,6 +21,7 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.openwire.OpenWireFields;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.reflect.PrivateField;
@@ -67,7 +68,8 @@ final class ArchitectureTest {
             "reload",
             "split",
             "survey",
-            "engine");
+            "engine",
+            "openwire");
 
     private static final String[] ARTEMIS_SERVER = {
         "org.apache.activemq.artemis.core.server..",
@@ -238,7 +240,7 @@ final class ArchitectureTest {
 
     /** {@code RecordComponents} reads only this project's own records. */
     @Test
-    void privateFieldsOfLibrariesAreDeclaredInTwoClassesOnly() {
+    void privateFieldsOfLibrariesAreDeclaredInTheirTablesOnly() {
         noClasses()
                 .that()
                 .doNotBelongToAnyOf(PrivateField.class)
@@ -251,7 +253,7 @@ final class ArchitectureTest {
                 .check(product);
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(PrivateField.class, ArtemisFields.class, RatisFields.class)
+                .doNotBelongToAnyOf(PrivateField.class, ArtemisFields.class, OpenWireFields.class, RatisFields.class)
                 .should()
                 .accessTargetWhere(targetOwner(type(PrivateField.class)).and(target(nameMatching("handle|named"))))
                 .check(product);
@@ -262,7 +264,7 @@ final class ArchitectureTest {
     void nodeResolvesPrivateFieldsBeforeItStarts() {
         assertThat(product.get(Node.class).getReferencedClassObjects())
                 .map(reference -> reference.getValue().getName())
-                .contains(ArtemisFields.class.getName(), RatisFields.class.getName());
+                .contains(ArtemisFields.class.getName(), OpenWireFields.class.getName(), RatisFields.class.getName());
     }
 
     /** These classes are missing from the class path of the JUnit extension, and only {@code Main} checks for that. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.WarningCapture;
-import io.quorummq.core.artemis.protocol.session.UnsupportedClassicFeatures;
+import io.quorummq.core.artemis.openwire.UnsupportedClassicFeatures;
 import java.beans.Introspector;
 import java.util.List;
 import java.util.Map;

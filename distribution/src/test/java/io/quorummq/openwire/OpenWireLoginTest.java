@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.openwire;
 
-import org.apache.activemq.artemis.api.core.TransportConfiguration;
-import io.quorummq.core.artemis.acceptor.ConfiguredLogins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorummq.core.artemis.acceptor.ConfiguredLogins;
 import io.quorummq.core.artemis.gateway.login.LoginScanner;
 import io.quorummq.core.artemis.gateway.login.OpeningSettings;
 import io.quorummq.core.artemis.gateway.login.PresentedLogin;
@@ -16,9 +15,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,8 +31,8 @@ final class OpenWireLoginTest {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final byte[] FIRST_BYTES = {0, 0, 0, 14, 1, 'A', 'c', 't'};
 
-    private final LoginScanner scanner =
-            new LoginScanner(new OpeningSettings(new ConfiguredLogins(new TransportConfiguration()), () -> true, () -> "", InstantSource.system()));
+    private final LoginScanner scanner = new LoginScanner(new OpeningSettings(
+            new ConfiguredLogins(new TransportConfiguration()), () -> true, () -> "", InstantSource.system()));
 
     @Test
     void gatewayGreetsLikeTheEngine() throws IOException {

@@ -4,13 +4,9 @@ package io.quorummq.openwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import jakarta.jms.Session;
 import java.util.Collections;
 import java.util.List;
-import org.apache.activemq.artemis.api.core.BaseInterceptor;
-import org.apache.activemq.command.Message;
-import org.apache.activemq.util.ByteSequence;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,24 +15,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class UnsafeOpenWireMessagesTest {
     @RegisterExtension
     static final SharedOpenWireNode NODE = new SharedOpenWireNode();
-
-    /** Artemis allocates a buffer of the size that the message reports. */
-    @Test
-    @SuppressWarnings("unchecked")
-    void largeBodyIsNotAllocatedTwice() throws Exception {
-        // The class implements javax.jms, which only the run-time class path has.
-        var message = (Message) Class.forName("org.apache.activemq.command.ActiveMQBytesMessage")
-                .getConstructor()
-                .newInstance();
-        message.setContent(new ByteSequence(new byte[1_000_000]));
-        assertThat(message.getSize()).isGreaterThan(1_000_000);
-        var guard = new UnsafeMessageInterceptor(Long.MAX_VALUE);
-
-        guard.interceptOpenWire(message);
-        ((BaseInterceptor<Object>) guard.bodyDetacher().orElseThrow()).intercept(message, null);
-
-        assertThat(message.getSize()).isLessThan(10_000);
-    }
 
     @Test
     @Timeout(60)

@@ -4,6 +4,7 @@ package io.quorummq.upstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.openwire.OpenWireFields;
 import io.quorummq.core.reflect.PrivateField;
 import io.quorummq.replication.ratis.RatisFields;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 final class UpstreamFingerprintTest {
     private static final Path FINGERPRINTS = Path.of("src/test/resources/upstream/fingerprints.txt");
     private static final Path PAGE = Path.of("../docs/internals/upstream-dependencies.md");
-    private static final List<String> MODULES = List.of("core/gateway", "core",  "ratis-replication");
-    private static final Pattern FIELD_ACCESS = Pattern.compile("(?:Artemis|Ratis)Fields\\.[A-Z]");
+    private static final List<String> MODULES = List.of("core/gateway", "core", "core/openwire", "ratis-replication");
+    private static final Pattern FIELD_ACCESS = Pattern.compile("(?:Artemis|OpenWire|Ratis)Fields\\.[A-Z]");
 
     /** Every private field adds to the cost of an upgrade. Lower this number when one is removed, and never raise it lightly. */
     private static final int PRIVATE_FIELDS_MAX = 88;
@@ -125,13 +125,10 @@ final class UpstreamFingerprintTest {
     /** Returns the fields that the product accesses, as {@code a.B#count}. */
     private static List<String> privateFields() throws IllegalAccessException {
         var fields = new ArrayList<String>();
-        for (var table : List.of(ArtemisFields.class, RatisFields.class)) {
+        for (var table : List.of(ArtemisFields.class, OpenWireFields.class, RatisFields.class)) {
             for (var constant : table.getDeclaredFields()) {
                 constant.setAccessible(true);
                 var value = constant.get(null);
-                if (value instanceof Optional<?> optional) {
-                    value = optional.orElseThrow();
-                }
                 if (value instanceof PrivateField known) {
                     fields.add(known.field().getDeclaringClass().getName() + "#"
                             + known.field().getName());

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
-import io.quorummq.core.artemis.acceptor.GatewayConfiguration;
 import io.quorummq.control.layout.LayoutLoginRouting;
 import io.quorummq.control.routing.ClientRouter;
 import io.quorummq.control.routing.RelayPortService;
 import io.quorummq.control.service.NodeService;
+import io.quorummq.core.artemis.acceptor.GatewayConfiguration;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.node.monitoring.AcceptorMonitor;
 import io.quorummq.replication.consensus.ShardId;

@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration.Acceptor;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.openwire.OpenWireFields;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.file.FileTrees;
@@ -63,6 +64,7 @@ public final class Node implements AutoCloseable {
 
     private Node(InstanceDirectory home, InstantSource wall, SecureRandom random, boolean isEmbedded) {
         PrivateField.resolveAll(ArtemisFields.class);
+        PrivateField.resolveAll(OpenWireFields.class);
         PrivateField.resolveAll(RatisFields.class);
         var lock = InstanceDirectoryLock.of(home);
         try {

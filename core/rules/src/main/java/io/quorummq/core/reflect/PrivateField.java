@@ -5,11 +5,10 @@ import io.quorummq.core.ConfigurationException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
-import java.util.Optional;
 
 /**
- * A private field of a library that offers no alternative. All such fields are constants of {@code ArtemisFields} and
- * {@code RatisFields}, which a node {@linkplain #resolveAll resolves} before it starts.
+ * A private field of a library that offers no alternative. All such fields are constants of {@code ArtemisFields},
+ * {@code OpenWireFields} and {@code RatisFields}, which a node {@linkplain #resolveAll resolves} before it starts.
  */
 public record PrivateField(Field field) {
     private static final String UNSUPPORTED = "; use the library versions that are shipped with QuorumMQ";
@@ -51,16 +50,10 @@ public record PrivateField(Field field) {
 
     /** Returns a class that is not public. */
     public static Class<?> type(String name) {
-        return optionalType(name)
-                .orElseThrow(() -> new ConfigurationException("library class " + name + " is missing" + UNSUPPORTED));
-    }
-
-    /** Returns a class of a library that need not be on the class path. */
-    public static Optional<Class<?>> optionalType(String name) {
         try {
-            return Optional.of(Class.forName(name, false, PrivateField.class.getClassLoader()));
+            return Class.forName(name, false, PrivateField.class.getClassLoader());
         } catch (ClassNotFoundException absent) {
-            return Optional.empty();
+            throw new ConfigurationException("library class " + name + " is missing" + UNSUPPORTED, absent);
         }
     }
 

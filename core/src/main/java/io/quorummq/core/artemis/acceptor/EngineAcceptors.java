@@ -37,8 +37,7 @@ public final class EngineAcceptors implements AcceptorFactory {
      *
      * @param logins verifies the external logins of the engine's connections, wherever they were accepted
      */
-    public static EngineAcceptors installIn(
-            ServiceRegistry engine, List<AcceptorSlot> slots, ExternalLogins logins) {
+    public static EngineAcceptors installIn(ServiceRegistry engine, List<AcceptorSlot> slots, ExternalLogins logins) {
         var acceptors = new EngineAcceptors(logins);
         for (var slot : slots) {
             acceptors.slots.put(slot.settings().name(), slot);

@@ -74,11 +74,7 @@ final class GatewayAcceptor extends NettyAcceptor implements LocalAcceptor {
     private boolean isEngineStopping;
 
     /** Creates a stopped acceptor. */
-    GatewayAcceptor(
-            EngineServices engine,
-            Map<String, Object> options,
-            AcceptorSlot slot,
-            ExternalLogins logins) {
+    GatewayAcceptor(EngineServices engine, Map<String, Object> options, AcceptorSlot slot, ExternalLogins logins) {
         super(
                 slot.settings().name(),
                 engine.clusterConnection(),

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
-import io.quorummq.core.artemis.gateway.TrustedProxies;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.gateway.RedirectAddress;
+import io.quorummq.core.artemis.gateway.TrustedProxies;
 import io.quorummq.core.file.PropertiesFile.Entry;
 import java.util.ArrayList;
 import java.util.List;

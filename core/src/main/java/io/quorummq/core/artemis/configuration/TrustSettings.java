@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.configuration;
 
-import io.quorummq.core.artemis.gateway.TrustedProxies;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.gateway.TrustedProxies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
-import io.quorummq.core.artemis.acceptor.EngineAcceptors;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.acceptor.EngineAcceptors;
 import io.quorummq.core.artemis.configuration.AcceptorChecks;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.configuration.OpenWireDefaults;
 import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
-import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.connection.handshake.HttpTunnelCleaner;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
@@ -23,11 +22,8 @@ import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.gateway.Gateway;
-import io.quorummq.core.artemis.limit.OpenWireErrors;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.state.ClientStateLimits;
-import io.quorummq.core.artemis.message.OpenWireAck;
-import io.quorummq.core.artemis.message.convert.OpenWireDispatcher;
 import io.quorummq.core.artemis.message.decode.UnsafeCorePacketGuard;
 import io.quorummq.core.artemis.message.decode.UnsafeMessageInterceptor;
 import io.quorummq.core.artemis.message.selector.CoreSelectorInterceptor;
@@ -40,13 +36,9 @@ import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import io.quorummq.core.artemis.protocol.reconnect.ReconnectTokens;
 import io.quorummq.core.artemis.protocol.reconnect.RestoringPackets;
 import io.quorummq.core.artemis.protocol.session.LostConnectionCloser;
-import io.quorummq.core.artemis.protocol.session.OpenWireClientIdCheck;
-import io.quorummq.core.artemis.protocol.session.OpenWireComposites;
-import io.quorummq.core.artemis.protocol.session.OpenWireProducerCheck;
-import io.quorummq.core.artemis.protocol.session.OpenWireTemporaryLookup;
+import io.quorummq.core.artemis.protocol.session.OpenWireSupport;
 import io.quorummq.core.artemis.protocol.session.ShardIdentityPlugin;
 import io.quorummq.core.artemis.protocol.session.SuspendedConsumerPlugin;
-import io.quorummq.core.artemis.protocol.session.UnsupportedClassicFeatures;
 import io.quorummq.core.artemis.protocol.session.UploadMonitor;
 import io.quorummq.core.artemis.protocol.stomp.StompConnectionPlugin;
 import io.quorummq.core.artemis.queue.CatalogLists;
@@ -81,7 +73,6 @@ import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.ExternalLoginMonitor;
 import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
 import io.quorummq.core.artemis.security.RevokedConnectionCloser;
-import io.quorummq.core.artemis.security.xa.OpenWireBranches;
 import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.SplitCheck;
 import io.quorummq.core.artemis.storage.PageTransactionCleaner;
@@ -265,7 +256,6 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new HttpTunnelCleaner(),
                 new LostConnectionCloser(server),
                 new ShardIdentityPlugin(server, configuration.shard()),
-                new OpenWireClientIdCheck(server, server.answers()),
                 server.admission().reconnects(),
                 server.repeatedSends(),
                 server.branches(),
@@ -351,8 +341,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
      * @throws ConfigurationException if a configured component cannot be loaded
      */
     public void start(Gateway gateway, int shard) {
-        var acceptors =
-                EngineAcceptors.installIn(server.getServiceRegistry(), gateway.slots(shard), credentials.externalLogins());
+        var acceptors = EngineAcceptors.installIn(
+                server.getServiceRegistry(), gateway.slots(shard), credentials.externalLogins());
         load();
         acceptors.open();
     }
@@ -372,32 +362,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
         server.getServiceRegistry().addIncomingInterceptor(ReconnectTokens.interceptor());
         server.getServiceRegistry()
                 .addIncomingInterceptor(server.admission().reconnects().reattachInterceptor());
-        server.admission()
-                .reconnects()
-                .openWireInterceptor()
-                .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        new UnsupportedClassicFeatures().interceptor().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        new OpenWireProducerCheck(security)
-                .interceptor()
-                .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         server.getServiceRegistry().addIncomingInterceptor(suspendedConsumers);
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
         server.getServiceRegistry().addIncomingInterceptor(context.part(UploadMonitor.class));
-        var unsafe = new UnsafeMessageInterceptor(new ConversionSizeLimit(context.budget()).convertedBytesMax());
+        var unsafe = new UnsafeMessageInterceptor();
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
-        server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        new OpenWireTemporaryLookup(server, remote())
-                .interceptor()
-                .ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        UnconfirmedProducers.openWireInterceptor().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        OpenWireBranches.interceptor(server).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        OpenWireAck.splitter().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        unsafe.bodyDetacher().ifPresent(server::addLastIncomingInterceptor);
         server.addLastIncomingInterceptor(restoringPackets);
-        OpenWireDispatcher.interceptor(server, server.openWireClients().advisories()::beforeDispatch)
-                .ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
-        new OpenWireComposites(server).interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
-        OpenWireErrors.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
+        OpenWireSupport.INSTALLED.ifPresent(openWire -> openWire.install(
+                server, context, server.answers(), server.admission().reconnects(), incomingFlow));
         context.part(PluginEngine.class).open(plugins, configuration.shard());
         server.registerBrokerPlugins(rules(unsafe));
         context.parts().forEach(part -> server.registerBrokerPlugins(part.plugins()));
@@ -413,7 +385,6 @@ public final class EmbeddedArtemis implements AutoCloseable {
         }
         try {
             new AcceptorChecks(configuration).requireOpen(server.getRemotingService());
-            UnconfirmedProducers.watchPermissions(server);
             context.parts().forEach(EnginePart::start);
         } catch (RuntimeException e) {
             close();

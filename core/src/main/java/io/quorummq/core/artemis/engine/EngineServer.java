@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.QueueDependents;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
@@ -11,10 +12,11 @@ import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.message.convert.ConvertingCallback;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.DeliveryMemory;
-import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.message.convert.ProtocolDelivery;
 import io.quorummq.core.artemis.message.convert.RequestIdTranslator;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
 import io.quorummq.core.artemis.message.selector.FilterCorrector;
@@ -22,6 +24,7 @@ import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import io.quorummq.core.artemis.protocol.amqp.LinkFailurePolicy;
 import io.quorummq.core.artemis.protocol.amqp.QpidJmsOutcomes;
+import io.quorummq.core.artemis.protocol.session.OpenWireSupport;
 import io.quorummq.core.artemis.protocol.stomp.StompSubscriptions;
 import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -43,8 +46,6 @@ import io.quorummq.core.artemis.queue.send.AutoDeleteGuard;
 import io.quorummq.core.artemis.queue.send.SendLimits;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.DelegatedLogin;
-import io.quorummq.core.artemis.security.OpenWireCallerTracker;
-import io.quorummq.core.artemis.security.SubscriptionClaims;
 import io.quorummq.core.artemis.security.xa.SessionResourceManager;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.security.xa.XaOwnerRegistry;
@@ -106,7 +107,8 @@ import org.jspecify.annotations.Nullable;
  * The Artemis server that the leader runs. It keeps its files in a {@link Storage}, and its queues can hide leased and
  * delayed messages from consumers.
  */
-final class EngineServer extends TenantSessionServer implements MessageRouter.Owner, DeadLetters.Owner {
+final class EngineServer extends TenantSessionServer
+        implements MessageRouter.Owner, DeadLetters.Owner, UnconfirmedProducers.Owner {
     /** The filter of the placeholder queue that a core client creates for a temporary topic. It matches no messages. */
     private static final SimpleString TEMPORARY_TOPIC = SimpleString.of("_AMQX=-1");
 
@@ -119,11 +121,9 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
     private final XaOwnerRegistry owners;
     private final CredentialSecurityManager security;
     private final EngineThreads threads = new EngineThreads(this);
-    private final OpenWireCallerTracker openWireClients;
 
     private final DuplicateSendHandler repeatedSends;
     private final RequestIdTranslator requestIds = new RequestIdTranslator();
-    private final OpenWireDuplicateBypass duplicates;
     private final QueueLookup lookup;
     private final DeadLetters deadLetters;
     private final MessageRouter router;
@@ -143,8 +143,6 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
             SendLimits sendLimits,
             long unpagedIdleMessages) {
         super(configuration, security, context, sendLimits);
-        this.openWireClients = new OpenWireCallerTracker(
-                this, security, new SubscriptionClaims(this, context.level(), context.unreadableItems()));
         this.owners = new XaOwnerRegistry(
                 security,
                 configuration.artemis().getManagementAddress(),
@@ -158,8 +156,6 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
                 this, new UnstoredMessages(this, deadLetters::storeUndeliverable, context.drops()::record));
         this.repeatedSends =
                 new DuplicateSendHandler(this, answers, context.budget(), context.clock(), security.owners()::isRemote);
-        this.duplicates = new OpenWireDuplicateBypass(
-                ref -> context.part(RewindEngine.class).isRewound(ref));
         this.paging = new PagingMemory(context.budget(), unpagedIdleMessages, this::getScheduledPool);
         this.lookup = new QueueLookup(this, context.queues());
         this.unreadable = new UnconvertibleMessagePlugin(this, context.clock());
@@ -574,8 +570,16 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
                 attempts,
                 notices::deliver,
                 conversions,
-                duplicates,
+                deliveryOf(callback, connection),
                 context.clock());
+    }
+
+    private ProtocolDelivery deliveryOf(SessionCallback session, RemotingConnection connection) {
+        return OpenWire.PROTOCOL.equals(connection.getProtocolName())
+                ? OpenWireSupport.INSTALLED
+                        .orElseThrow()
+                        .delivery(session, requestIds, context.part(RewindEngine.class)::isRewound)
+                : session::sendMessage;
     }
 
     private boolean showsFlag(ServerConsumer consumer) {
@@ -600,6 +604,11 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
         return deadLetters;
     }
 
+    @Override
+    public Optional<RemotingConnection> unconfirmedSender() {
+        return OpenWireSupport.INSTALLED.flatMap(OpenWireSupport::unconfirmedSender);
+    }
+
     UnconvertibleMessagePlugin unreadable() {
         return unreadable;
     }
@@ -616,14 +625,17 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
     @Override
     public ResourceManager getResourceManager() {
         var user = creatingSessionUser();
+        var caller = user == null
+                ? OpenWireSupport.INSTALLED.flatMap(OpenWireSupport::xaCaller).orElse(null)
+                : null;
         return new SessionResourceManager(
                 super.getResourceManager(),
                 getStorageManager(),
                 branches,
                 answers,
                 owners,
-                user == null ? openWireClients.currentUser() : user,
-                user == null ? openWireClients.currentCompletion() : null);
+                caller == null ? user : caller.user(),
+                caller == null ? null : caller.completion());
     }
 
     DeferredQueues deferredQueues() {
@@ -632,10 +644,6 @@ final class EngineServer extends TenantSessionServer implements MessageRouter.Ow
 
     EngineThreads threads() {
         return threads;
-    }
-
-    OpenWireCallerTracker openWireClients() {
-        return openWireClients;
     }
 
     PagingMemory paging() {

@@ -3,7 +3,6 @@ package io.quorummq.core.artemis.extension;
 
 import static io.quorummq.core.reflect.PrivateField.handle;
 import static io.quorummq.core.reflect.PrivateField.named;
-import static io.quorummq.core.reflect.PrivateField.optionalType;
 import static io.quorummq.core.reflect.PrivateField.type;
 
 import io.netty.channel.EventLoopGroup;
@@ -13,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
@@ -85,8 +83,6 @@ public final class ArtemisFields {
     public static final Class<?> PAGE_ITERATOR =
             type("org.apache.activemq.artemis.core.paging.cursor.impl.PageSubscriptionImpl$CursorIterator");
     private static final Class<?> OUTPUT_ADAPTOR = type("org.apache.qpid.proton.engine.impl.TransportOutputAdaptor");
-    private static final Optional<Class<?>> OPENWIRE_CONNECTION =
-            optionalType("org.apache.activemq.artemis.core.protocol.openwire.OpenWireConnection");
 
     // Sessions and connections
     public static final VarHandle SERVER_SESSIONS = handle(ActiveMQServerImpl.class, "sessions", ConcurrentMap.class);
@@ -165,17 +161,6 @@ public final class ArtemisFields {
     public static final VarHandle AMQP_SESSION_EXECUTOR =
             handle(AMQPSessionCallback.class, "sessionExecutor", Executor.class);
     public static final VarHandle MQTT_ACTOR = handle(MQTTProtocolHandler.class, "mqttMessageActor", Actor.class);
-    public static final Optional<PrivateField> OPENWIRE_ACTOR =
-            OPENWIRE_CONNECTION.map(type -> named(type, "openWireActor"));
-    public static final Optional<PrivateField> OPENWIRE_AUTO_READ =
-            OPENWIRE_CONNECTION.map(type -> named(type, "autoRead"));
-
-    public static final Optional<PrivateField> CLASSIC_MESSAGE_SIZE =
-            optionalType("org.apache.activemq.command.Message").map(type -> named(type, "size"));
-
-    public static final Optional<PrivateField> OPENWIRE_WINDOW = optionalType(
-                    "org.apache.activemq.artemis.core.protocol.openwire.amq.AMQConsumer")
-            .map(type -> named(type, "currentWindow"));
 
     /** The credit of a consumer's link, less the messages that are about to be written. */
     public static final VarHandle AMQP_LINK_CREDITS = handle(ProtonServerSenderContext.class, "credits", int.class);

@@ -2,9 +2,9 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.message.DuplicateRejections;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
-import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
@@ -163,7 +163,7 @@ final class DepartureHandler {
         if (queue.deleteIfCleared(ref, true)) {
             return true;
         }
-        if (OpenWireDuplicateBypass.takeRejection(ref)) {
+        if (DuplicateRejections.takeRejection(ref)) {
             ref.decrementDeliveryCount(); // The application has not seen this delivery.
             cancel(ref, true);
             return false;

@@ -225,7 +225,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     }
 
     /** Returns the tenant that a client will belong to if the login that it has just sent succeeds. */
-    TenantName tenantOfLogin(@Nullable String user, @Nullable String password, RemotingConnection connection) {
+    public TenantName tenantOfLogin(@Nullable String user, @Nullable String password, RemotingConnection connection) {
         var logins = ConnectionLogins.of(connection);
         if (logins == null || !credentials.externalLogins().handles(logins.requestOf(user, password))) {
             return tenantOf(user);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.control.routing;
 
-import io.quorummq.core.artemis.acceptor.GatewayConfiguration;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -13,6 +12,7 @@ import io.quorummq.config.InitialCredentialProvider;
 import io.quorummq.config.InstallationDirectory;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.PortSettings;
+import io.quorummq.core.artemis.acceptor.GatewayConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.RelaySettings;
@@ -159,9 +159,10 @@ final class RelayPortServiceTest {
     }
 
     private RelayPortService service(InstanceDirectory home) throws IOException {
-        var gateway = new Gateway(GatewayConfiguration.of(
-                BrokerConfiguration.read(home.brokerXml(), home.directory()),
-                MemoryBudget.ofThisProcess()), System::nanoTime);
+        var gateway = new Gateway(
+                GatewayConfiguration.of(
+                        BrokerConfiguration.read(home.brokerXml(), home.directory()), MemoryBudget.ofThisProcess()),
+                System::nanoTime);
         opened.push(gateway);
         var peers = new GrpcPeerClient(CLUSTER, null, Runnable::run);
         opened.push(peers);

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node.monitoring;
 
-import io.quorummq.core.artemis.acceptor.GatewayConfiguration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
+import io.quorummq.core.artemis.acceptor.GatewayConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.gateway.Gateway;
 import io.quorummq.core.artemis.gateway.Route;
@@ -35,7 +35,8 @@ final class AcceptorMonitorTest {
         var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var file = Files.writeString(directory.resolve("broker.xml"), BROKER_XML.formatted(other.getLocalPort()));
         var configuration = BrokerConfiguration.read(file, directory);
-        try (var gateway = new Gateway(GatewayConfiguration.of(configuration, MemoryBudget.ofThisProcess()), System::nanoTime)) {
+        try (var gateway =
+                new Gateway(GatewayConfiguration.of(configuration, MemoryBudget.ofThisProcess()), System::nanoTime)) {
             var monitor = new AcceptorMonitor(configuration.acceptors(), gateway);
             monitor.bindTo(registry);
             try (other) {

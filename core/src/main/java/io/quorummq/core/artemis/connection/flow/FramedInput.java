@@ -13,13 +13,13 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
  * The base class for flow control of incoming data in protocols whose frames a Netty decoder assembles in direct
  * memory, with no useful limit on their size.
  */
-abstract class FramedInput implements ProtocolInput {
+public abstract class FramedInput implements ProtocolInput {
     private long bytesSinceLastFrame;
 
     /**
      * Installs a handler after the frame decoder, which is the last decoder in the pipeline, to detect complete frames.
      */
-    FramedInput(ChannelPipeline pipeline) {
+    protected FramedInput(ChannelPipeline pipeline) {
         var decoder = "";
         for (var handler : pipeline) {
             if (handler.getValue() instanceof ByteToMessageDecoder) {
@@ -46,7 +46,7 @@ abstract class FramedInput implements ProtocolInput {
     }
 
     /** Makes Artemis' next check of the time to live count the connection as active. */
-    static void markDataReceived(RemotingConnection connection) {
+    public static void markDataReceived(RemotingConnection connection) {
         ArtemisFields.CONNECTION_DATA_RECEIVED.setVolatile((AbstractRemotingConnection) connection, true);
     }
 }

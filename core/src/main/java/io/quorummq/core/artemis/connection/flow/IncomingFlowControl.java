@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.connection.flow;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.util.AttributeKey;
-import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import java.util.function.LongSupplier;
@@ -52,17 +52,18 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
     @Override
     public void afterCreateConnection(RemotingConnection connection) {
         if (connection.getTransportConnection() instanceof NettyConnection netty) {
-            var channel = netty.getChannel();
-            var input = inputOf(connection, channel.pipeline());
+            var input = inputOf(connection, netty.getChannel().pipeline());
             if (input != null) {
-                var throttle = new ReadThrottle(channel, connection::isAuthenticated, input, memory, nanoTicker);
-                channel.attr(THROTTLE).set(throttle);
-                channel.pipeline().addFirst(throttle);
-            }
-            if (input instanceof OpenWireInput) {
-                EarlyKeepAliveFilter.install(connection, channel.pipeline());
+                install(connection, netty.getChannel(), input);
             }
         }
+    }
+
+    /** Installs the throttle of a new connection. The module of OpenWire calls this for its own. */
+    public void install(RemotingConnection connection, Channel channel, ProtocolInput input) {
+        var throttle = new ReadThrottle(channel, connection::isAuthenticated, input, memory, nanoTicker);
+        channel.attr(THROTTLE).set(throttle);
+        channel.pipeline().addFirst(throttle);
     }
 
     private @Nullable ProtocolInput inputOf(RemotingConnection connection, ChannelPipeline pipeline) {
@@ -73,7 +74,6 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
             return new AmqpInput(amqp.getAmqpConnection(), alarm);
         }
         return switch (connection.getProtocolName()) {
-            case OpenWire.PROTOCOL -> new OpenWireInput(connection, pipeline);
             case "MQTT" -> new MqttInput(connection, pipeline);
             case "STOMP" -> new StompInput((StompConnection) connection);
             default -> null;
@@ -134,7 +134,7 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
                 && netty.getChannel().attr(IS_DISCONNECTING).setIfAbsent(true) == null;
     }
 
-    private static @Nullable ProtocolInput inputOf(Connection transport) {
+    static @Nullable ProtocolInput inputOf(Connection transport) {
         var throttle = throttleOf(transport);
         return throttle == null ? null : throttle.input();
     }

@@ -10,7 +10,7 @@ import org.apache.activemq.artemis.core.server.ServerSession;
  * whether a producer would be notified of a rejection. Unless stated otherwise, methods are called on the connection's
  * event loop.
  */
-interface ProtocolInput {
+public interface ProtocolInput {
     /** Core and AMQP clients split messages into frames that are smaller than this. */
     int ORDINARY_FRAME_BYTES_MAX = 192 << 10;
 
@@ -58,4 +58,7 @@ interface ProtocolInput {
     default Confirmation confirmationOf(Message message) {
         return Confirmation.of(message);
     }
+
+    /** Tells the client why its connection is about to be closed, if the protocol has room for that. Called on any thread. */
+    default void reportFailure(String reason) {}
 }

@@ -9,7 +9,7 @@ import org.apache.activemq.artemis.utils.actors.ProcessorBase;
 import org.jspecify.annotations.Nullable;
 
 /** The executors in which messages of one connection wait to be routed. Artemis does not limit their queues. */
-final class SessionExecutors {
+public final class SessionExecutors {
     private final List<ProcessorBase<?>> busy = new ArrayList<>(1);
 
     /** Tracks an executor that has been given a message, until it becomes idle. */
@@ -28,7 +28,7 @@ final class SessionExecutors {
      * Returns whether an executor is idle. Its state alone is not enough, because an executor that has tasks but is
      * still waiting for a thread is not in the running state.
      */
-    static boolean isIdle(@Nullable Object executor) {
+    public static boolean isIdle(@Nullable Object executor) {
         return !(executor instanceof ProcessorBase<?> processor)
                 || (((Queue<?>) ArtemisFields.EXECUTOR_TASKS.get(processor)).isEmpty()
                         && processor.status() != ProcessorBase.STATE_RUNNING);

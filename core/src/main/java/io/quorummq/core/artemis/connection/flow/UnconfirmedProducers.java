@@ -4,30 +4,20 @@ package io.quorummq.core.artemis.connection.flow;
 import io.quorummq.core.artemis.extension.ClientConnections;
 import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.artemis.message.OpenWire;
-import java.io.IOException;
-import java.lang.ref.WeakReference;
 import java.util.Optional;
-import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.api.core.management.CoreNotificationType;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.qpid.proton.amqp.transport.AmqpError;
 import org.apache.qpid.proton.amqp.transport.ErrorCondition;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Recognizes the producers that would not learn of a rejection, and closes their connections. */
 public final class UnconfirmedProducers {
     private static final Logger LOG = LoggerFactory.getLogger(UnconfirmedProducers.class);
-
-    /** The OpenWire command that this thread has begun last. */
-    private static final ThreadLocal<@Nullable WeakReference<Object>> COMMAND = new ThreadLocal<>();
-
-    private static final ThreadLocal<@Nullable WeakReference<RemotingConnection>> CLIENT = new ThreadLocal<>();
 
     private UnconfirmedProducers() {}
 
@@ -71,41 +61,13 @@ public final class UnconfirmedProducers {
             link.runLater(() -> link.close(new ErrorCondition(AmqpError.ILLEGAL_STATE, reason)));
             return;
         }
-        if (isOpenWire) {
-            report(connection, reason);
+        var input = IncomingFlowControl.inputOf(transport);
+        if (input != null) {
+            input.reportFailure(reason);
         }
         // No later request may get a response, but a session cannot be closed from within its own send.
         transport.forceClose();
         server.getThreadPool().execute(() -> ClientConnections.fail(server, connection, reason));
-    }
-
-    private static void report(RemotingConnection openWire, String reason) {
-        try {
-            openWire.getClass()
-                    .getMethod("serviceException", Throwable.class)
-                    .invoke(openWire, new IOException(reason));
-        } catch (ReflectiveOperationException e) {
-            LOG.debug("Failed to send the reason to {}", openWire.getRemoteAddress(), e);
-        }
-    }
-
-    /** Returns the interceptor that {@link #onEarlyRejection} needs, or an empty result if OpenWire is not installed. */
-    public static Optional<BaseInterceptor<?>> openWireInterceptor() {
-        return OpenWire.interceptor((command, connection) -> {
-            var isSend = OpenWireInput.isSend(command);
-            COMMAND.set(isSend ? new WeakReference<>(command) : null);
-            CLIENT.set(isSend ? new WeakReference<>(connection) : null);
-            return true;
-        });
-    }
-
-    /** Watches for Artemis' own check of an anonymous OpenWire producer, which has no other hook. */
-    public static void watchPermissions(ActiveMQServer server) {
-        server.getManagementService().addNotificationListener(notification -> {
-            if (notification.getType() == CoreNotificationType.SECURITY_PERMISSION_VIOLATION) {
-                onEarlyRejection(server, "the user lacks a permission for the destination");
-            }
-        });
     }
 
     /**
@@ -113,15 +75,14 @@ public final class UnconfirmedProducers {
      * sends before a session has their message, and would only log that.
      */
     public static void onEarlyRejection(ActiveMQServer server, String cause) {
-        var command = current(COMMAND);
-        var client = current(CLIENT);
-        if (command != null && client != null && OpenWireInput.isUnconfirmedSendOf(client, command)) {
-            disconnect(server, client, cause);
+        if (server instanceof Owner owner) {
+            owner.unconfirmedSender().ifPresent(client -> disconnect(server, client, cause));
         }
     }
 
-    private static <T> @Nullable T current(ThreadLocal<@Nullable WeakReference<T>> local) {
-        var reference = local.get();
-        return reference == null ? null : reference.get();
+    /** The server of an engine. */
+    public interface Owner {
+        /** Returns the client whose send this thread is executing, if only a disconnect would tell it of an early rejection. */
+        Optional<RemotingConnection> unconfirmedSender();
     }
 }

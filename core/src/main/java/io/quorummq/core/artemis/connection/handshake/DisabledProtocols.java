@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.connection.handshake;
 
-import io.quorummq.core.artemis.gateway.login.ClientProtocol;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.quorummq.core.LogLimiter;
+import io.quorummq.core.artemis.gateway.login.ClientProtocol;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Set;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.connection.handshake;
 
-import io.quorummq.core.artemis.gateway.RedirectAddress;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
+import io.quorummq.core.artemis.gateway.RedirectAddress;
 import io.quorummq.core.memory.BoundedMap;
 import java.util.Collections;
 import java.util.Optional;

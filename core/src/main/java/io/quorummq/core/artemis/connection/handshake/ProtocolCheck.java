@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.connection.handshake;
 
-import io.quorummq.core.artemis.gateway.login.ClientProtocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.quorummq.core.artemis.gateway.login.ClientProtocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

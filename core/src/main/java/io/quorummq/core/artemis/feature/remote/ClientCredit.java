@@ -2,16 +2,16 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
-import io.quorummq.core.artemis.message.OpenWire;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.quorummq.core.artemis.message.convert.ConvertingCallback;
 import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
+import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 
 /** The messages and bytes that a client is ready to take. Each protocol limits one of the two, and keeps count in its own way. */
 record ClientCredit(long messages, long bytes) {
     static final ClientCredit NONE = new ClientCredit(0, 0);
 
-    static ClientCredit of(ServerConsumerImpl consumer) {
+    static ClientCredit of(ServerConsumerImpl consumer, SessionCallback session) {
         var window = consumer.getAvailableCredits();
         var bytes = window == null ? Long.MAX_VALUE : window.get();
         if (consumer.getProtocolContext() instanceof ProtonServerSenderContext link) {
@@ -22,18 +22,8 @@ record ClientCredit(long messages, long bytes) {
                     ? new ClientCredit(mqtt.window(), bytes)
                     : NONE;
         }
-        if (!OpenWire.PROTOCOL.equals(consumer.getConnectionProtocolName())) {
-            return new ClientCredit(Long.MAX_VALUE, bytes);
-        }
-        var openWire = consumer.getProtocolData();
-        return openWire == null
-                ? NONE
-                : new ClientCredit(
-                        ((AtomicInteger) ArtemisFields.OPENWIRE_WINDOW
-                                        .orElseThrow()
-                                        .get(openWire))
-                                .get(),
-                        bytes);
+        return new ClientCredit(
+                session instanceof ConvertingCallback converting ? converting.window(consumer) : Long.MAX_VALUE, bytes);
     }
 
     /** Returns what is left after the given messages, up to a maximum. */

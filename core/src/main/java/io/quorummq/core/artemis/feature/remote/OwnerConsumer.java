@@ -4,10 +4,10 @@ package io.quorummq.core.artemis.feature.remote;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
+import io.quorummq.core.artemis.message.DuplicateRejections;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
-import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import io.quorummq.core.artemis.message.convert.PagedPull;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
@@ -116,7 +116,7 @@ final class OwnerConsumer {
     void deliver(Message message, int count) {
         var ref = Objects.requireNonNull(offered);
         offered = null;
-        var needsNewId = OpenWireDuplicateBypass.needsNewId(ref)
+        var needsNewId = DuplicateRejections.needsNewId(ref)
                 || context.engine().part(RewindEngine.class).isRewound(ref);
         if (message.isLargeMessage()) {
             link.sendLarge(message.getWholeMessageSize(), () -> nextDelivery(ref, message, count, needsNewId));
@@ -268,7 +268,7 @@ final class OwnerConsumer {
                     queue.sendToDeadLetterAddress(null, ref);
                 }
                 case EXPIRED -> queue.expire(ref, isDetached ? null : real, true);
-                case DUPLICATE -> OpenWireDuplicateBypass.requireNewId(ref);
+                case DUPLICATE -> DuplicateRejections.requireNewId(ref);
                 case REDELIVER_UNREPORTED -> DeliveryAttemptTracker.markUnreported(ref);
                 default -> {}
             }

@@ -5,9 +5,9 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.limit.Backlog;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.limit.StalledConnections;
+import io.quorummq.core.artemis.message.DuplicateRejections;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
 import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
-import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.artemis.api.core.Pair;
@@ -171,7 +171,7 @@ final class ProxyQueue extends QueueImpl implements StalledConnections.RemoteBac
             release(ref, Frame.Outcome.UNREAD);
             return true;
         }
-        var isDuplicate = OpenWireDuplicateBypass.takeRejection(ref);
+        var isDuplicate = DuplicateRejections.takeRejection(ref);
         if (isDuplicate) {
             ref.decrementDeliveryCount(); // The application has not seen this delivery.
         }

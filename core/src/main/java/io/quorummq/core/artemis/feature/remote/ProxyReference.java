@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
-import io.quorummq.core.artemis.message.convert.OpenWireDuplicateBypass;
+import io.quorummq.core.artemis.message.DuplicateRejections;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.Message;
@@ -34,7 +34,7 @@ final class ProxyReference extends MessageReferenceImpl {
             RedeliveredFlag.set(this, origin.messageId());
         }
         if (frame.needsNewId()) {
-            OpenWireDuplicateBypass.requireNewId(this);
+            DuplicateRejections.requireNewId(this);
         }
     }
 

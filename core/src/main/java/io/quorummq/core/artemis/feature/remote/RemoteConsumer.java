@@ -27,6 +27,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
 
     private final ProxyFeed feed;
     private final ServerSession session;
+    private final SessionCallback callback;
     private final Object startLock = new Object();
     private final AtomicLong deliveries = new AtomicLong();
     private volatile boolean isStarted;
@@ -66,6 +67,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
                 server);
         this.feed = queue.feed();
         this.session = state.session();
+        this.callback = state.callback();
         this.isStarted = state.isStarted() || request.isBrowser();
         if (request.isBrowser()) {
             browserDeliverer = new BrowserDeliverer(browserDeliverer.iterator) {
@@ -78,7 +80,7 @@ public final class RemoteConsumer extends ServerConsumerImpl {
     }
 
     ClientCredit credit() {
-        return isStarted ? ClientCredit.of(this) : ClientCredit.NONE;
+        return isStarted ? ClientCredit.of(this, callback) : ClientCredit.NONE;
     }
 
     /**

@@ -17,7 +17,7 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
  * returned earlier can arrive after that request, so Artemis would send the marker while messages are still waiting for
  * credit.
  */
-final class BrowserEndMarkers {
+public final class BrowserEndMarkers {
     /** Keys are weak, so closed consumers are removed automatically. */
     private final Map<ServerConsumer, Browser> browsers = Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -28,7 +28,7 @@ final class BrowserEndMarkers {
     }
 
     /** Tells Artemis' marker from a stored message to which its producer gave the same property. */
-    static boolean isMarker(Message message) {
+    public static boolean isMarker(Message message) {
         return message instanceof ICoreMessage
                 && message.containsProperty(ClientConsumerImpl.FORCED_DELIVERY_MESSAGE)
                 && !message.isDurable()

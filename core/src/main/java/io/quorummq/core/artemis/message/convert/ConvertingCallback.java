@@ -26,7 +26,7 @@ public final class ConvertingCallback implements SessionCallback {
     private final DeliveryAttemptTracker attempts;
     private final BiConsumer<ServerConsumer, Runnable> notices;
     private final DeliveryMemory conversions;
-    private final OpenWireDuplicateBypass duplicates;
+    private final ProtocolDelivery protocol;
     private final InstantSource clock;
     private final DeliveryConverter form;
     private final OrderlyRelease orderly;
@@ -44,19 +44,18 @@ public final class ConvertingCallback implements SessionCallback {
             DeliveryAttemptTracker attempts,
             BiConsumer<ServerConsumer, Runnable> notices,
             DeliveryMemory conversions,
-            OpenWireDuplicateBypass duplicates,
+            ProtocolDelivery protocol,
             InstantSource clock) {
         this.clock = clock;
-        this.duplicates = duplicates;
+        this.protocol = protocol;
         this.conversions = conversions;
         this.notices = notices;
         this.session = session;
         this.setAside = setAside;
         this.attempts = attempts;
         this.orderly = new OrderlyRelease(session, conversions.transport());
-        this.form = session instanceof AMQPSessionCallback
-                ? new AmqpDeliveryConverter()
-                : new OpenWireDeliveryConverter(new CoreDeliveryConverter(ids), ids);
+        this.form =
+                session instanceof AMQPSessionCallback ? new AmqpDeliveryConverter() : new CoreDeliveryConverter(ids);
         var output = conversions.output();
         if (output != null && session instanceof DeferredWriter writer) {
             output.followWritesOf(writer::afterWrites);
@@ -90,31 +89,24 @@ public final class ConvertingCallback implements SessionCallback {
     }
 
     private int send(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
-        var isOpenWire = WireFormat.of(consumer) == WireFormat.OPENWIRE;
         MessageReference shown;
         try {
-            var converted = form.of(stored, consumer);
-            if (isOpenWire && deliveryCount > ref.getDeliveryCount()) {
-                converted = OpenWireDeliveryConverter.exemptFromRedeliveryLimit(stored, converted);
-            }
-            shown = duplicates.forDelivery(
-                    RedeliveredReference.showing(ref, stored, converted, deliveryCount), consumer, session);
-            if (isOpenWire) {
-                OpenWireDispatcher.requireEncodable(shown, consumer, session);
-            }
+            var converted =
+                    protocol.adapt(stored, form.of(stored, consumer), consumer, deliveryCount > ref.getDeliveryCount());
+            shown = protocol.prepare(RedeliveredReference.showing(ref, stored, converted, deliveryCount), consumer);
         } catch (Exception | StackOverflowError e) {
             setAside.handleUnconvertible(consumer, ref, e);
             return 0;
         }
         EncodingFailures.clear();
-        var size = isOpenWire
-                ? OpenWireDispatcher.dispatch(
-                        shown.getMessage(),
-                        conversions.transport(),
-                        () -> session.sendMessage(shown, consumer, deliveryCount))
-                : session.sendMessage(shown, consumer, deliveryCount);
+        var size = protocol.send(shown, consumer, deliveryCount);
         EncodingFailures.take().ifPresent(failure -> setAside.handleUnconvertible(consumer, ref, failure));
         return size;
+    }
+
+    /** See {@link ProtocolDelivery#window}. */
+    public long window(ServerConsumer consumer) {
+        return protocol.window(consumer);
     }
 
     private static MessageReference convertedReference(MessageReference ref, Message stored, Message shown) {

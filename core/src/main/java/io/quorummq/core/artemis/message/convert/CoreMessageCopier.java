@@ -8,14 +8,14 @@ import org.apache.activemq.artemis.core.client.impl.ClientConsumerImpl;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 
 /** Copies stored core messages so that they can be modified for one consumer. */
-final class CoreMessageCopier {
+public final class CoreMessageCopier {
     private CoreMessageCopier() {}
 
     /**
      * Copies a message including its body, even if the body is stored in a large message file. OpenWire, STOMP and MQTT
      * need the body in one piece.
      */
-    static ICoreMessage of(ICoreMessage stored) {
+    public static ICoreMessage of(ICoreMessage stored) {
         if (!stored.isLargeMessage()) {
             return stored.copy();
         }
@@ -65,7 +65,7 @@ final class CoreMessageCopier {
         return stored.isLargeMessage() ? withoutBody(stored) : stored.copy();
     }
 
-    static CoreMessage withoutBody(ICoreMessage stored) {
+    public static CoreMessage withoutBody(ICoreMessage stored) {
         var head = new CoreMessage(stored.getMessageID(), 0);
         head.moveHeadersAndProperties(stored);
         return head;

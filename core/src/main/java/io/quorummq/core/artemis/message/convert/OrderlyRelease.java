@@ -7,7 +7,6 @@ import org.apache.activemq.artemis.core.protocol.core.impl.CoreSessionCallback;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
-import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.activemq.artemis.spi.core.remoting.Connection;
 import org.apache.qpid.proton.amqp.transport.ErrorCondition;
@@ -30,12 +29,9 @@ public final class OrderlyRelease {
         this.transport = transport;
     }
 
-    /** Inspects an incoming OpenWire command before it is processed. */
-    public static void inspect(Object command, RemotingConnection connection) throws ReflectiveOperationException {
-        if (command.getClass().getName().equals("org.apache.activemq.command.RemoveInfo")
-                && Boolean.TRUE.equals(
-                        command.getClass().getMethod("isConnectionRemove").invoke(command))
-                && connection.getTransportConnection() instanceof NettyConnection netty) {
+    /** Must be called when an OpenWire client asks to close its connection, before its sessions end. */
+    public static void onClosedByClient(Connection transport) {
+        if (transport instanceof NettyConnection netty) {
             netty.getChannel().attr(CLOSED_BY_CLIENT).set(true);
         }
     }

@@ -62,7 +62,7 @@ public final class RequestIdTranslator implements SendStep {
      * Remembers the id that an ActiveMQ Classic client sees for a request from another protocol. That id is derived
      * from the message number.
      */
-    void rememberOpenWireId(Message message) {
+    public void rememberOpenWireId(Message message) {
         if (isRequest(message) && message.getUserID() != null && !message.containsProperty(CLASSIC_ID)) {
             var id = message.getMessageID();
             var shown = NUMBERED + id / Integer.MAX_VALUE + ":" + id % Integer.MAX_VALUE;

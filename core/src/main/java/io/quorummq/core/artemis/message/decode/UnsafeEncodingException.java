@@ -9,16 +9,16 @@ public final class UnsafeEncodingException extends IllegalArgumentException {
         super(reason);
     }
 
-    static UnsafeEncodingException tooDeep(String part, int depthMax) {
+    public static UnsafeEncodingException tooDeep(String part, int depthMax) {
         return new UnsafeEncodingException(
                 "values in " + part + " are nested too deeply; allowed: up to " + depthMax + " levels");
     }
 
-    static UnsafeEncodingException tooMany(String part, int valuesMax) {
+    public static UnsafeEncodingException tooMany(String part, int valuesMax) {
         return new UnsafeEncodingException("there are too many values in " + part + "; allowed: up to " + valuesMax);
     }
 
-    static UnsafeEncodingException tooLong(String part, int claimed, long allowed) {
+    public static UnsafeEncodingException tooLong(String part, int claimed, long allowed) {
         return new UnsafeEncodingException("a value in " + part + " claims a length of "
                 + Integer.toUnsignedString(claimed) + " bytes; allowed: up to " + allowed);
     }

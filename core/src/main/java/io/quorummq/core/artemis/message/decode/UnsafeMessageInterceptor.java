@@ -3,11 +3,8 @@ package io.quorummq.core.artemis.message.decode;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.SendStep;
-import io.quorummq.core.artemis.message.OpenWire;
-import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
-import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.api.core.Interceptor;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -27,18 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnsafeMessageInterceptor implements Interceptor, SendStep {
     /** The property that holds the reason. */
-    static final SimpleString REJECTED = SimpleString.of("QMQ_UNSAFE_ENCODING");
-
-    private final Optional<OpenWireMessageValidator> openWire;
-
-    /**
-     * Creates the interceptor.
-     *
-     * @param inflatedBytesMax the maximum decompressed size of an OpenWire message body
-     */
-    public UnsafeMessageInterceptor(long inflatedBytesMax) {
-        openWire = OpenWireMessageValidator.ifInstalled((int) Math.min(inflatedBytesMax, Integer.MAX_VALUE / 2));
-    }
+    public static final SimpleString REJECTED = SimpleString.of("QMQ_UNSAFE_ENCODING");
 
     @Override
     public boolean intercept(Packet packet, RemotingConnection connection) {
@@ -57,21 +43,6 @@ public final class UnsafeMessageInterceptor implements Interceptor, SendStep {
     private static void markRejected(CoreMessage message, String reason) {
         ArtemisFields.CORE_PROPERTIES.setVolatile(message, new TypedProperties());
         message.putStringProperty(REJECTED, reason);
-    }
-
-    /** Checks an OpenWire command. Must be called for every command before Artemis processes it. */
-    public void interceptOpenWire(Object command) throws ReflectiveOperationException {
-        if (openWire.isPresent()) {
-            openWire.get().check(command);
-        }
-    }
-
-    /** Returns the interceptor that detaches large OpenWire bodies. It must follow those of users, which may read them. */
-    public Optional<BaseInterceptor<?>> bodyDetacher() {
-        return openWire.flatMap(validator -> OpenWire.interceptor((command, connection) -> {
-            validator.detachBody(command);
-            return true;
-        }));
     }
 
     @Override

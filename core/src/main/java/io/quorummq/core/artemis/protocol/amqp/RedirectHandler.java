@@ -3,8 +3,8 @@ package io.quorummq.core.artemis.protocol.amqp;
 
 import io.netty.channel.Channel;
 import io.quorummq.core.artemis.connection.handshake.LeaderRedirects;
-import io.quorummq.core.artemis.gateway.RedirectAddress;
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.gateway.RedirectAddress;
 import java.util.Map;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;

@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.protocol.reconnect;
 
 import io.quorummq.core.artemis.feature.consumer.ClientCloser;
-import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -20,7 +19,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.apache.activemq.artemis.api.core.BaseInterceptor;
 import org.apache.activemq.artemis.api.core.Interceptor;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
@@ -80,14 +78,19 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
     @Override
     public void afterCreateSession(ServerSession session) {
         var connection = session.getRemotingConnection();
-        var openWireId = ConnectionIds.ofOpenWire(connection);
-        if (openWireId.isPresent() || connection instanceof CoreRemotingConnection) {
+        if (connection instanceof CoreRemotingConnection) {
             track(connection).cleanup.addSession(session);
         }
-        if (openWireId.isPresent() && ConnectionIds.isOpenWireReconnect(connection)) {
-            replacePrevious(connection, session.getUsername(), openWireId.get());
+    }
+
+    /** Must be called for each session of a connection that presents an ID in its opening, as OpenWire does. */
+    public void afterCreateSession(ServerSession session, String id, boolean isReconnect) {
+        var connection = session.getRemotingConnection();
+        track(connection).cleanup.addSession(session);
+        if (isReconnect) {
+            replacePrevious(connection, session.getUsername(), id);
         } else {
-            openWireId.ifPresent(id -> register(connection, session.getUsername(), id));
+            register(connection, session.getUsername(), id);
         }
     }
 
@@ -128,15 +131,6 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
         if (tracked != null) {
             tracked.cleanup.listenLast();
         }
-    }
-
-    /** Returns the interceptor that holds back the commands with which an OpenWire client restores its state. */
-    public Optional<BaseInterceptor<?>> openWireInterceptor() {
-        return OpenWire.interceptor(
-                (command, connection) -> switch (command.getClass().getSimpleName()) {
-                    case "DestinationInfo", "SessionInfo", "ConsumerInfo" -> awaitPrevious(connection);
-                    default -> true;
-                });
     }
 
     /** Returns the connection's random token, unless it has closed. */
@@ -203,7 +197,7 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
     }
 
     /** Blocks until the connections that this one has replaced are gone. Returns false if it is being closed itself. */
-    boolean awaitPrevious(RemotingConnection connection) {
+    public boolean awaitPrevious(RemotingConnection connection) {
         var current = open.get(connection);
         if (current == null) {
             return !connection.isDestroyed();

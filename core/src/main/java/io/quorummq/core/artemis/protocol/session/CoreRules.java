@@ -22,6 +22,11 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
 record CoreRules(ActiveMQServer server, TenantSession session) implements ProtocolRules {
     /** The client would create a temporary queue that it cannot find, in order to send to it. */
     @Override
+    public boolean translatesSelectors() {
+        return true;
+    }
+
+    @Override
     public Optional<QueueQueryResult> substituteQueue(SimpleString name) {
         return session.remote().flatMap(others -> others.queryTemporary(name)).or(() -> withoutFallback(name));
     }

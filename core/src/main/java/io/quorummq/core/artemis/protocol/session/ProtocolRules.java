@@ -17,7 +17,7 @@ import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingCo
 import org.jspecify.annotations.Nullable;
 
 /** The special cases of a protocol in a {@link TenantSession}. The defaults apply to a protocol without any, such as STOMP. */
-interface ProtocolRules {
+public interface ProtocolRules {
     /** Selects the rules. A session that acts for a client of another shard has that client's protocol, but not its connection. */
     static ProtocolRules of(
             ActiveMQServer server, TenantSession session, ClientAdmission admission, SessionUsage usage) {
@@ -26,7 +26,7 @@ interface ProtocolRules {
             return new CoreRules(server, session);
         }
         if (usage.isOpenWire()) {
-            return new OpenWireRules(server, session.names(), connection);
+            return OpenWireSupport.INSTALLED.orElseThrow().rules(session.names(), connection);
         }
         if (connection instanceof MQTTConnection) {
             return new MqttRules(admission.mqtt(), connection);
@@ -55,17 +55,16 @@ interface ProtocolRules {
     }
 
     /** Called before the rejection of a send is passed to the protocol. */
-    default void onRejectedSend(Message message, boolean isTransacted, Exception rejection)
-            throws ReflectiveOperationException {}
+    default void onRejectedSend(Message message, boolean isTransacted, Exception rejection) {}
 
     /** Called first for a request to auto-create a destination, which an exception ends. */
     default void beforeAutoCreate(QueueConfiguration queue) throws Exception {}
 
     /** Called when a destination is missing and has not been auto-created, whatever the reason. */
-    default void onAutoCreateFailure() throws ReflectiveOperationException {}
+    default void onAutoCreateFailure() {}
 
     /** Returns whether the producer would learn that this message, which is in no transaction, was rejected. */
-    default boolean reportsRejection(Message message) throws ReflectiveOperationException {
+    default boolean reportsRejection(Message message) {
         return true;
     }
 
@@ -85,12 +84,22 @@ interface ProtocolRules {
         return false;
     }
 
+    /** Returns whether a client unsubscribes without a query, so that its name for the subscription must be looked up. */
+    default boolean unsubscribesWithoutQuery() {
+        return false;
+    }
+
+    /** Returns whether selectors are translated to the core syntax before the session gets them. */
+    default boolean translatesSelectors() {
+        return false;
+    }
+
     /**
      * Returns whether the deletion of a subscription may be part of a request to subscribe.
      *
      * @param followsTopicQuery whether the client has queried the topic right before the subscription
      */
-    default boolean mayBeSubscribing(boolean followsTopicQuery) throws ReflectiveOperationException {
+    default boolean mayBeSubscribing(boolean followsTopicQuery) {
         return false;
     }
 
@@ -100,7 +109,7 @@ interface ProtocolRules {
     }
 
     /** Called first for a request to create a browser, which an exception ends. */
-    default void beforeCreateBrowser() throws ActiveMQException, ReflectiveOperationException {}
+    default void beforeCreateBrowser() throws ActiveMQException {}
 
     /** Returns the selector of the consumer that is being created for a queue of this shard. */
     default @Nullable SimpleString consumerSelector(SimpleString queue, @Nullable SimpleString requested) {
@@ -108,7 +117,7 @@ interface ProtocolRules {
     }
 
     /** Returns the priority of the consumer that is being created. */
-    default int consumerPriority(int requested) throws ReflectiveOperationException {
+    default int consumerPriority(int requested) {
         return requested;
     }
 
@@ -121,17 +130,17 @@ interface ProtocolRules {
     }
 
     /** Called before a request fails because it needs a shard that the session cannot reach. */
-    default void onWrongShard(ActiveMQException error) throws ReflectiveOperationException {}
+    default void onWrongShard(ActiveMQException error) {}
 
     /** Called before the request for a consumer fails because its queue is missing. */
-    default void onConsumerWithoutQueue(ActiveMQException error) throws ReflectiveOperationException {}
+    default void onConsumerWithoutQueue(ActiveMQException error) {}
 
     default boolean hasTemporaryQueues() {
         return true;
     }
 
     /** Returns whether a temporary queue that is being auto-created is the client's own. */
-    default boolean ownsTemporaryQueue(SimpleString name) throws ReflectiveOperationException {
+    default boolean ownsTemporaryQueue(SimpleString name) {
         return true;
     }
 

@@ -5,7 +5,7 @@ import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import org.apache.activemq.artemis.api.core.SimpleString;
 
 /** Where a session finds the address or queue that its client has named. It need not exist there. */
-sealed interface ResolvedName {
+public sealed interface ResolvedName {
     /** Returns the name without the protocol's prefix. That of a queue has the tenant's prefix. */
     SimpleString name();
 

@@ -28,7 +28,7 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the names that a session uses: whether it may see them, what they are called in its tenant, and which shard has them. */
-record SessionNameResolver(
+public record SessionNameResolver(
         ActiveMQServer server,
         ServerSession session,
         RemoteEngine otherShards,
@@ -91,7 +91,7 @@ record SessionNameResolver(
     }
 
     /** Returns the access to the names of other shards, unless the session can use only its own shard. */
-    Optional<RemoteNames> remote() {
+    public Optional<RemoteNames> remote() {
         // The connection of a management operation has no transport, and would never release its use of another shard.
         return session.getRemotingConnection().getTransportConnection() == null
                 ? Optional.empty()
@@ -136,7 +136,7 @@ record SessionNameResolver(
      * Adds the tenant's prefix to a queue name. Clients choose the names of subscriptions, and Artemis keeps them all
      * in one namespace.
      */
-    SimpleString queue(SimpleString name) {
+    public SimpleString queue(SimpleString name) {
         // An empty name must stay empty, so that Artemis rejects it.
         if (tenant.isDefault() || CompositeAddress.extractQueueName(name).isEmpty()) {
             return name;

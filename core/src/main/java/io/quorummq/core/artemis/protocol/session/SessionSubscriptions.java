@@ -247,7 +247,7 @@ public final class SessionSubscriptions {
         last = null;
         if (lookup == null || !lookup.requested().equals(name)) {
             // A query would make a core client's request look like one to unsubscribe; see ClosedConsumerTracker.
-            requests.delete(protocol() instanceof OpenWireRules ? actualName(name) : name, enforceSecurity);
+            requests.delete(protocol().unsubscribesWithoutQuery() ? actualName(name) : name, enforceSecurity);
         } else if (enforceSecurity && mayBeCreatedAgain(lookup)) {
             hold(lookup);
         } else {
@@ -323,7 +323,7 @@ public final class SessionSubscriptions {
         }
         session.textLimits().checkFilter(lookup.found().getName(), filter, session.getRemotingConnection());
         var stored = lookup.found().getFilterString();
-        var isSame = (protocol() instanceof CoreRules || protocol() instanceof OpenWireRules)
+        var isSame = protocol().translatesSelectors()
                 ? SelectorEquivalence.matchesTranslated(stored, filter)
                 : SelectorEquivalence.areSame(stored, filter);
         if (isSame

@@ -83,7 +83,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private volatile boolean skipsPermissions;
 
     /** Whether this is the session on which an OpenWire connection begins its transactions. False during construction. */
-    final boolean beginsOpenWireTransactions;
+    public final boolean beginsOpenWireTransactions;
 
     /** Creates a session with the same arguments that Artemis uses for its own. */
     public TenantSession(

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.Unpooled;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.testing.FuzzTarget;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,8 +25,7 @@ final class EncodingFuzzTest extends FuzzTarget {
                 "\0\0S\20\300\12\2\241\1c\340\4\2\243\0\0",
                 "\1\0Sw\301\13\2\243\1k\0S\1\300\2\1\100",
                 "\2\1\0\0\0\1\0\0\0\2k\0\12\0\0\0\2v\0",
-                "\3\0\0\0\1\0\1k\13\0\0\0\1\0\1l\14\0\0\0\1\15\0\0\0\1x",
-                "\4\12\1\0\0\0\11\0\1\223");
+                "\3\12\1\0\0\0\11\0\1\223");
     }
 
     @Override
@@ -37,17 +35,16 @@ final class EncodingFuzzTest extends FuzzTarget {
         }
         var encoded = Arrays.copyOfRange(input, 1, input.length);
         try {
-            switch (Byte.toUnsignedInt(input[0]) % 5) {
+            switch (Byte.toUnsignedInt(input[0]) % 4) {
                 case 0 -> decodeAmqp(encoded, AmqpEncodingValidator::checkFrame);
                 case 1 -> decodeAmqp(encoded, AmqpEncodingValidator::checkBody);
                 case 2 -> {
                     CoreEncodingValidator.checkBody(Message.MAP_TYPE, ActiveMQBuffers.wrappedBuffer(encoded));
                     new TypedProperties().decode(Unpooled.wrappedBuffer(encoded));
                 }
-                case 3 -> OpenWireEncodingValidator.checkProperties(encoded, 0, encoded.length);
                 default -> CoreEncodingValidator.checkBody(Message.STREAM_TYPE, ActiveMQBuffers.wrappedBuffer(encoded));
             }
-        } catch (RuntimeException | IOException rejected) {
+        } catch (RuntimeException rejected) {
             assertThat(CauseChain.of(rejected)).noneMatch(Error.class::isInstance);
         }
     }

@@ -94,6 +94,8 @@ final class DocumentedInterfaceCompatibilityTest {
                 var former = new ArrayList<>(words(line.substring(request.length() + " => ".length())));
                 // No cluster spreads tenants by itself any longer.
                 former.remove("automaticSpread");
+                // The upgrade steps name the metrics that replace it.
+                former.remove("quorummq_queue_moved");
                 if (CLUSTER_STATUS.contains(request)) {
                     // A node reads its version from the manifest of its JAR file, which a node in this process lacks.
                     former.remove("version");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.logging;
 
+import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.file.FileFailure;
@@ -44,6 +45,8 @@ public final class LogConfigCheck {
             if (Files.exists(file)) {
                 check.check(LogConfigFile.read(file, format));
             }
+        } catch (ConfigurationException e) {
+            check.findings.add(ConfigFinding.error(String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {
             check.add(Level.ERROR, FutureFailure.text(e));
         }

@@ -3,20 +3,21 @@ package io.quorummq.cli.logging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorummq.core.file.TextFile;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.file.PropertiesFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import org.apache.logging.log4j.core.config.ConfigurationSource;
 
-/** Reads an instance's logging configuration in any encoding of {@link TextFile}, and applies the log format and the default audit log to it. */
+/** Reads an instance's logging configuration as a {@link PropertiesFile}, and applies the log format and the default audit log to it. */
 final class LogConfigFile {
     private static final String AUDIT_LOGGER = "io.quorummq.audit";
     private static final Pattern AUDIT_KEY = Pattern.compile("(appender|logger)\\.trail\\.");
@@ -30,19 +31,25 @@ final class LogConfigFile {
      */
     static Optional<ConfigurationSource> converted(Path file, Path defaults, LogFormat format) {
         try {
-            var text = TextFile.read(file);
-            var settings = parse(text, format);
+            var settings = read(file, format);
             if (!hasAuditLogger(settings)) {
                 addAuditLog(settings, read(defaults, format));
-            } else if (format == LogFormat.TEXT && Arrays.equals(text.getBytes(UTF_8), Files.readAllBytes(file))) {
+            } else if (format == LogFormat.TEXT && isReadAlikeByLog4j(file, settings)) {
                 return Optional.empty();
             }
             var escaped = new ByteArrayOutputStream();
             settings.store(escaped, null);
             return Optional.of(new ConfigurationSource(new ByteArrayInputStream(escaped.toByteArray()), file.toFile()));
-        } catch (IOException | IllegalArgumentException reportedByLog4j) {
+        } catch (IOException | IllegalArgumentException | ConfigurationException reportedByTheCheck) {
             return Optional.empty();
         }
+    }
+
+    /** Log4j knows neither byte order marks nor invisible spaces. If it can read the file, it can also reload it. */
+    private static boolean isReadAlikeByLog4j(Path file, Properties settings) throws IOException {
+        var plain = new Properties();
+        plain.load(new StringReader(new String(Files.readAllBytes(file), UTF_8)));
+        return plain.equals(settings);
     }
 
     private static boolean hasAuditLogger(Properties settings) {
@@ -65,14 +72,13 @@ final class LogConfigFile {
         settings.remove("monitorInterval");
     }
 
-    /** Throws {@link IllegalArgumentException} for a malformed escape sequence. */
+    /** Throws {@link ConfigurationException} if the file cannot be decoded or has a malformed escape sequence. */
     static Properties read(Path file, LogFormat format) throws IOException {
-        return parse(TextFile.read(file), format);
-    }
-
-    private static Properties parse(String text, LogFormat format) throws IOException {
+        if (!Files.exists(file)) {
+            throw new NoSuchFileException(file.toString());
+        }
         var settings = new Properties();
-        settings.load(new StringReader(text));
+        PropertiesFile.read(file).forEach(entry -> settings.setProperty(entry.name(), entry.value()));
         if (format == LogFormat.JSON) {
             useJsonLayouts(settings);
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.instance;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.cli.RootCommand;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests checking an Artemis instance, migrating it and checking the result, without any change to the original. */
 @Isolated("says where the installation is")
@@ -192,7 +194,29 @@ final class CheckCommandTest {
         assertThat(run("check", home.toString())).as(out.toString()).isEqualTo(CliErrorHandler.USAGE);
 
         assertThat(out.toString().lines())
-                .anySatisfy(line -> assertThat(line).startsWith("fault: ").contains("log4j2.properties: ", problem));
+                .anySatisfy(line -> assertThat(line).startsWith("fault: ").contains("log4j2.properties", problem));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "broker.xml",
+                "cluster.properties",
+                "credential",
+                "log4j2.properties",
+                "tls/ca.crt",
+                "tls/node.key"
+            })
+    void namesAFileThatCannotBeDecoded(String name) throws IOException {
+        var home = directory.resolve("home");
+        assertThat(run("create", home.toString(), "--tls")).as(out.toString()).isZero();
+        var file = home.resolve("etc").resolve(name);
+        Files.writeString(file, "# f\u00fcr alle\n", ISO_8859_1, StandardOpenOption.APPEND);
+
+        assertThat(run("check", home.toString())).as(out.toString()).isEqualTo(CliErrorHandler.USAGE);
+
+        assertThat(out.toString().lines())
+                .anySatisfy(line -> assertThat(line).contains(file.toString(), "is not valid UTF-8 text"));
     }
 
     @Test

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.logging;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -39,6 +40,16 @@ final class LogConfigFileTest {
             assertThat(read.getRootLogger().getLevel()).isEqualTo(Level.WARN);
             assertThat(read.getLoggers()).containsKey("队列");
         }
+    }
+
+    @Test
+    void ignoresANoBreakSpaceBeforeAValue() throws IOException {
+        var file = Files.writeString(
+                directory.resolve("log4j2.properties"), CONFIGURATION.replace("= WARN", "=\u00A0WARN"));
+
+        var source = LogConfigFile.converted(file, DEFAULTS, LogFormat.TEXT).orElseThrow();
+
+        assertThat(source.getInputStream()).asString(UTF_8).contains("rootLogger.level=WARN");
     }
 
     @Test

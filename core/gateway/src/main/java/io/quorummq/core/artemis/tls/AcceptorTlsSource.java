@@ -191,7 +191,9 @@ public final class AcceptorTlsSource implements TlsSource<NettyAcceptor> {
         } catch (Exception e) {
             defect = Optional.of(message(e));
         }
-        return defect.map(text -> "cannot use " + option + " " + params.get(option) + ": " + text);
+        var isPem = String.valueOf(params.get(option.replace("Path", "Type"))).startsWith("PEM");
+        return defect.map(text -> "cannot use " + option + " " + params.get(option) + ": " + text
+                + (isPem ? " (PEM files must be ASCII, without a byte order mark)" : ""));
     }
 
     private Optional<String> location(String option) {

@@ -250,6 +250,11 @@ final class Specification {
             copy.allow(session, subscription);
             copy.isRequired &= !(subscription.isNoLocal() && copy.publisher.equals(client));
         });
+        // A message that is resent may have the identifier of its first transmission, or the new one (3.8.4).
+        session.exchanges.values().stream()
+                .flatMap(exchange -> Stream.ofNullable(exchange.copy))
+                .filter(copy -> copy.subscription.filter().equals(subscription.filter()))
+                .forEach(copy -> copy.allow(session, subscription));
         if (isNew && setting == AddressSetting.RETROACTIVE) {
             published.stream()
                     .filter(old -> subscription.matches(old.message().topic()))

@@ -27,12 +27,13 @@ final class ClientIds {
     private static final String GENERATED = "ID:";
 
     private static final Duration RESPONSE_MAX = Duration.ofMillis(750);
+    private static final Duration RETRY_PERIOD = Duration.ofSeconds(1);
 
     private ClientIds() {}
 
     /**
-     * A shard that does not respond counts as having no connections, because a failover would close them. If it was only late
-     * and has the ID, the connection is closed then.
+     * A shard that does not respond counts as having no connections, because a failover would close them. If it responds
+     * later and has the ID, the connection is closed then.
      */
     static CompletableFuture<Boolean> findElsewhere(RemoteClient client, String id) {
         var context = client.context();
@@ -45,8 +46,8 @@ final class ClientIds {
         var promptAnswers = new ArrayList<CompletableFuture<Boolean>>();
         for (var shard : client.visibleShards()) {
             if (shard != context.shard()) {
-                var answer = links.with(shard, owner -> owner.query(Frame.Operation.FIND_CLIENT_ID, question))
-                        .handle((holders, unavailable) -> holders != null && !holders.isEmpty());
+                var answer = new CompletableFuture<Boolean>();
+                ask(client, shard, question, answer);
                 answers.add(answer);
                 promptAnswers.add(links.withUnlessStalled(shard, owner -> answer)
                         .exceptionally(late -> false)
@@ -64,6 +65,20 @@ final class ClientIds {
                     "checking a client ID");
         }
         return isRejected;
+    }
+
+    /** Repeats the question for as long as the client is connected, because an unreachable shard may still serve its own. */
+    private static void ask(RemoteClient client, int shard, List<String> question, CompletableFuture<Boolean> answer) {
+        var response = client.shared().links().with(shard, owner -> owner.query(Frame.Operation.FIND_CLIENT_ID, question));
+        BackgroundTasks.whenDone(response, (holders, unavailable) -> {
+            if (unavailable == null) {
+                answer.complete(!holders.isEmpty());
+            } else if (client.isClosed()) {
+                answer.complete(false);
+            } else {
+                client.context().after(RETRY_PERIOD, () -> ask(client, shard, question, answer));
+            }
+        });
     }
 
     /** Returns the ID if a connection has it. One of the asking user does not count, because that login has moved away. */

@@ -13,6 +13,7 @@ import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.thread.FutureExecutor;
 import jakarta.jms.JMSException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that only the clients that need a shard wait for it, although all connections share one network thread. */
 final class SilentShardTest {
@@ -105,15 +108,21 @@ final class SilentShardTest {
         }
     }
 
-    @Test
-    void lateShardStillDecidesAboutClientIdsAndSelectors() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lateShardStillDecidesAboutClientIds(boolean losesRequests) throws Exception {
         var other = PlacementCase.READER.withNear("far");
         List.of(0, 1).forEach(shard -> shards.shard(shard).credentials().put(other.secretId(), other));
         var owner =
                 new JmsConnectionFactory("amqp://127.0.0.1:" + shards.shard(1).port() + "?jms.clientID=taken");
         try (var holder = owner.createConnection(other.secretId(), other.secretKey())) {
             holder.start();
-            freezeOwner();
+            if (losesRequests) {
+                shards.network = (from, to, request, deliver) ->
+                        thaw.isDone() ? deliver.get() : CompletableFuture.failedFuture(new IOException("lost"));
+            } else {
+                freezeOwner();
+            }
             try (var second = shards.shard(0).amqp("taken")) {
                 var closed = new CompletableFuture<JMSException>();
                 second.setExceptionListener(closed::complete);
@@ -121,7 +130,10 @@ final class SilentShardTest {
                 assertThat(closed).succeedsWithin(PATIENCE);
             }
         }
+    }
 
+    @Test
+    void lateShardStillDecidesAboutSelectors() throws Exception {
         try (var connection = shards.shard(0).core("client")) {
             var session = connection.createSession();
             var topic = session.createTopic("far-news");

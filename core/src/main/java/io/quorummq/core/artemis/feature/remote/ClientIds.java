@@ -69,7 +69,8 @@ final class ClientIds {
 
     /** Repeats the question for as long as the client is connected, because an unreachable shard may still serve its own. */
     private static void ask(RemoteClient client, int shard, List<String> question, CompletableFuture<Boolean> answer) {
-        var response = client.shared().links().with(shard, owner -> owner.query(Frame.Operation.FIND_CLIENT_ID, question));
+        var response =
+                client.shared().links().with(shard, owner -> owner.query(Frame.Operation.FIND_CLIENT_ID, question));
         BackgroundTasks.whenDone(response, (holders, unavailable) -> {
             if (unavailable == null) {
                 answer.complete(!holders.isEmpty());

@@ -220,10 +220,7 @@ final class MqttClientHandler extends MQTTProtocolHandler {
             }
             case UNSUBSCRIBE ->
                 current.subscriber()
-                        .unsubscribe(
-                                (MqttUnsubscribeMessage) packet,
-                                super::act,
-                                current.deliveries().sessionQueue())
+                        .unsubscribe((MqttUnsubscribeMessage) packet, super::act, current.deliveries())
                         .ifPresent(writer()::send);
             case DISCONNECT -> disconnect(packet, current.session());
             case CONNECT -> throw new PacketRejectedException(MQTTReasonCodes.PROTOCOL_ERROR, "CONNECT was sent twice");
@@ -307,6 +304,7 @@ final class MqttClientHandler extends MQTTProtocolHandler {
         if (current != null && current.session().isAttachedTo(this)) {
             artemis().stop();
             current.deliveries().discardWaiting();
+            current.deliveries().held().release();
             current.spread().disconnected();
             engine.sessions()
                     .disconnected(

@@ -60,6 +60,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     private final MqttClientSession session;
     private final PublishEncoder encoder;
     private final SessionQueueFeeder sessionQueue;
+    private final HeldMessages held;
     private final int defaultInFlightMax;
 
     /** The consumers that were denied credit. Their queues do not retry on their own. */
@@ -101,6 +102,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         this.session = session;
         this.encoder = new PublishEncoder(artemis, InstantSource.system());
         this.sessionQueue = new SessionQueueFeeder(sessionQueues, storage, session, artemis, this::promptStarved);
+        this.held = new HeldMessages(storage);
         this.defaultInFlightMax = protocol.getDefaultMaximumInFlightPublishMessages();
         ((NettyConnection) artemis.connection().getTransportConnection())
                 .getChannel()
@@ -129,6 +131,10 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
 
     SessionQueueFeeder sessionQueue() {
         return sessionQueue;
+    }
+
+    HeldMessages held() {
+        return held;
     }
 
     /** Artemis would leave the client connected without its subscription, which a reconnect restores. */
@@ -484,7 +490,9 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     private Transaction acknowledge(OutgoingPackets.Delivery delivery) throws Exception {
         var tx = new TransactionImpl(storage);
         try {
-            delivery.consumer().individualAcknowledge(tx, delivery.messageId());
+            if (!held.acknowledge(delivery, tx)) {
+                delivery.consumer().individualAcknowledge(tx, delivery.messageId());
+            }
             return tx;
         } catch (ActiveMQIllegalStateException unsubscribed) {
             tx.rollback();

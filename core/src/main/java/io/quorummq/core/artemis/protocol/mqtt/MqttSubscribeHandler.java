@@ -270,7 +270,7 @@ final class MqttSubscribeHandler {
 
     /** Handles UNSUBSCRIBE and returns the UNSUBACK, or empty if Artemis has closed the connection. */
     Optional<MqttMessage> unsubscribe(
-            MqttUnsubscribeMessage packet, Consumer<MqttMessage> artemisHandler, SessionQueueFeeder sessionQueue)
+            MqttUnsubscribeMessage packet, Consumer<MqttMessage> artemisHandler, MqttDeliveryHandler deliveries)
             throws Exception {
         var filters = new ArrayList<String>();
         for (var filter : packet.payload().topics()) {
@@ -282,8 +282,13 @@ final class MqttSubscribeHandler {
         artemis.serverSession().stop();
         for (var filter : filters) {
             var item = artemis.state().getSubscriptionItem(filter);
-            if (item != null && hasOwnQueue(item)) {
-                sessionQueue.collect(item, engine.spread().shards());
+            if (item == null || !hasOwnQueue(item) || !session.outgoing().hasUnacknowledged()) {
+                continue;
+            }
+            if (MQTTUtil.isSharedSubscription(filter) && spread.hasOtherMembers(item)) {
+                deliveries.held().takeFrom(item.getConsumer());
+            } else {
+                deliveries.sessionQueue().collect(item, engine.spread().shards());
             }
         }
         spread.unsubscribe(filters, () -> delegateToArtemis(artemisHandler, resolved));

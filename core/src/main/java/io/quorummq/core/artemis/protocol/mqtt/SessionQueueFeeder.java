@@ -172,18 +172,13 @@ final class SessionQueueFeeder {
     }
 
     /**
-     * Moves the unacknowledged messages of a stopped subscription that is about to end. Those of another shard or an earlier
+     * Moves the unacknowledged messages of a stopped subscription whose queue is about to be deleted. Those of another shard or an earlier
      * connection are not at hand, and are delivered again for that. The caller must hold the session's lock.
      */
     void collect(SubscriptionItem subscription, MqttShards shards) throws Exception {
         var from = (ServerConsumerImpl) subscription.getConsumer();
         var isRemote = from instanceof RemoteConsumer;
-        // Another shard delivers the messages of a shared subscription to any member, but deletes them with the last
-        // one.
-        var isShared =
-                MQTTUtil.isSharedSubscription(subscription.getSubscription().topicFilter());
-        var isNeeded = session.isPersistent() || (isShared && !isRemote);
-        if (!isNeeded || !session.outgoing().hasUnacknowledged() || !queues.isAllowed()) {
+        if (!session.isPersistent() || !queues.isAllowed()) {
             return;
         }
         open(true);

@@ -14,7 +14,6 @@ import io.quorummq.core.artemis.protocol.mqtt.OutgoingPackets.MessageKey;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Undeliverable;
-import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +26,6 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.postoffice.Binding;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -133,7 +131,7 @@ final class SessionQueues {
                 var queue = server.locateQueue(name);
                 if (queue == null) {
                     abandoned.remove(name);
-                } else if (passOnShared(queue)) {
+                } else if (deadLetterShared(queue)) {
                     // The deletion is in another journal, and could become durable before the copies.
                     server.getStorageManager().waitOnOperations();
                     server.destroyQueue(name, null, false, true, true);
@@ -145,7 +143,7 @@ final class SessionQueues {
     }
 
     /** Returns false if a message is still on its way back to the queue, or if the dead-letter queue is full. */
-    private boolean passOnShared(Queue queue) throws Exception {
+    private boolean deadLetterShared(Queue queue) throws Exception {
         var messages = new ArrayList<Message>();
         try (var refs = queue.browserIterator()) {
             refs.forEachRemaining(ref -> messages.add(ref.getMessage()));
@@ -157,7 +155,7 @@ final class SessionQueues {
         var tx = new TransactionImpl(server.getStorageManager());
         try {
             for (var message : messages) {
-                if (!passOn(message, tx)) {
+                if (!deadLetter(message, tx)) {
                     tx.rollback();
                     return false;
                 }
@@ -170,26 +168,13 @@ final class SessionQueues {
         }
     }
 
-    /** Returns a QoS 1 message to its shared subscription, and dead-letters one that no other member may get. */
-    private boolean passOn(Message message, Transaction tx) throws Exception {
+    /** Dead-letters a message that a shared subscription has assigned to the session. Any other has lost its subscription. */
+    private boolean deadLetter(Message message, Transaction tx) throws Exception {
         var origin = Origin.of(message);
-        var filter = origin.subscription().getSubscription().topicFilter();
-        if (!MQTTUtil.isSharedSubscription(filter)) {
+        if (origin.sent() != null) {
             return true;
         }
-        var sent = origin.sent();
-        if (sent != null) {
-            // A later subscription with the same name has another queue.
-            var shared = subscriptions.queue("", filter).filter(queue -> queue.getID() == sent.queueId());
-            if (shared.isPresent()) {
-                add(message, origin, true, shared.get(), tx);
-            }
-            // Unless a split has taken the queue, it has ended with its last member.
-            if (shared.isPresent()
-                    || !CredentialSecurityManager.of(server).owners().hasRanges()) {
-                return true;
-            }
-        }
+        var filter = origin.subscription().getSubscription().topicFilter();
         var queue =
                 CompositeAddress.toFullyQualified(subscriptions.address(filter), subscriptions.queueName("", filter));
         var why = new Undeliverable(queue, "the MQTT session that was receiving it has ended", false, false);

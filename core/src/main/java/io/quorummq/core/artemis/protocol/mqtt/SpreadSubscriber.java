@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.protocol.mqtt.SubscriptionQueues.Request;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.protocol.mqtt.SubscriptionItem;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +105,22 @@ final class SpreadSubscriber {
     /** Returns whether the existing queue of a subscription to this shard's topic is shared by sessions of other shards. */
     boolean isSharedElsewhere(String filter) throws Exception {
         return spread.hasOtherShards(filter) && spread.hasNamesake(names(), session.clientId(), filter);
+    }
+
+    /** Returns whether the queue of a shared subscription remains when this session leaves it. */
+    boolean hasOtherMembers(SubscriptionItem item) throws Exception {
+        var filter = item.getSubscription().topicFilter();
+        var queue = store.queueName(session.clientId(), filter).toString();
+        return store.members(queue).anyMatch(member -> !member.equals(session.clientId()))
+                || (spread.hasOtherShards(filter) && spread.hasMemberElsewhere(names(), filter))
+                || consumersOfQueue(item.getConsumer()) > 1;
+    }
+
+    /** Includes those of other protocols. */
+    private int consumersOfQueue(ServerConsumer own) throws Exception {
+        return own instanceof RemoteConsumer
+                ? names().queryQueue(own.getQueueName()).orElseThrow().getConsumerCount()
+                : own.getQueue().getConsumerCount();
     }
 
     private String add(SubscriptionItem item, boolean isNewQueue) throws Exception {

@@ -77,6 +77,15 @@ record SpreadSubscriptions(SubscriptionStore store, TenantResolver owners, Suppl
         return !client.requestMqtt(tenantShards(filter), ANY_ADDRESS, namesake).isEmpty();
     }
 
+    /** Returns whether a session of another shard has the shared subscription. */
+    boolean hasMemberElsewhere(RemoteNames client, String filter) throws Exception {
+        var others = tenantShards(filter).stream()
+                .filter(shard -> shard != owners.shard())
+                .toList();
+        return !client.requestMqtt(others, ANY_ADDRESS, request(Request.FIND_SUBSCRIBER, "", filter))
+                .isEmpty();
+    }
+
     /** Asks the owner of an address whether a name {@linkplain SubscriptionQueues#namesQueue names a queue}. */
     CompletableFuture<Boolean> namesQueue(String name) {
         return shards().request(

@@ -160,15 +160,20 @@ final class SubscriptionStore {
 
     /** Returns whether any session has a shared subscription that uses this queue. */
     boolean isShared(String queue) {
-        return hasSeenShared
-                && Stream.concat(
-                                all().values().stream()
-                                        .map(state ->
-                                                state.getSubscriptionsPlusID().keySet()),
-                                spread.values().stream())
-                        .flatMap(Set::stream)
+        return hasSeenShared && members(queue).findAny().isPresent();
+    }
+
+    /** Returns the client ids of the sessions whose shared subscription uses this queue. An id may occur twice. */
+    Stream<String> members(String queue) {
+        var known = all().entrySet().stream()
+                .map(state -> Map.entry(
+                        state.getKey(),
+                        state.getValue().getSubscriptionsPlusID().keySet()));
+        return Stream.concat(known, spread.entrySet().stream())
+                .filter(session -> session.getValue().stream()
                         .anyMatch(filter -> MQTTUtil.isSharedSubscription(filter)
-                                && queueName("", filter).toString().equals(queue));
+                                && queueName("", filter).toString().equals(queue)))
+                .map(Map.Entry::getKey);
     }
 
     /** Records whether the filter is a shared subscription. Must be called for every subscription. */

@@ -171,7 +171,7 @@ final class MqttResendTest {
     }
 
     @Test
-    void memberThatLeavesKeepsItsMessagesUntilItsSessionEnds() throws Exception {
+    void memberThatLeavesKeepsItsMessagesUntilItDisconnects() throws Exception {
         var leaving = mqtt.subscriber("$share/team/leaving");
         leaving.publish("leaving", "finished");
         leaving.publish("leaving", "unfinished");
@@ -248,9 +248,6 @@ final class MqttResendTest {
 
     private static void leaveWithUnacknowledgedMessage(RawMqttClient member, String topic, Runnable beforeLeaving)
             throws IOException {
-        var absent = mqtt.connect(persistent(MQTT_5, topic + "-absent"));
-        absent.subscribe("$share/team/" + topic, 1);
-        absent.disconnect();
         member.subscribe("$share/team/" + topic, 1);
         mqtt.connect().publish(topic, "unacknowledged");
         member.receive();
@@ -325,6 +322,7 @@ final class MqttResendTest {
         for (var id : ids) {
             acknowledge(client, 2, id);
         }
+        client.disconnect(); // A takeover could overtake the last PUBCOMP.
         assertThat(mqtt.connect(connect).takeAll(topic)).isEmpty();
     }
 

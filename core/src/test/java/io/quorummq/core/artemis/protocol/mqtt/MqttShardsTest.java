@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.mqtt;
 
 import static io.netty.handler.codec.mqtt.MqttMessageType.DISCONNECT;
+import static io.netty.handler.codec.mqtt.MqttMessageType.PUBACK;
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBCOMP;
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBREC;
 import static io.netty.handler.codec.mqtt.MqttMessageType.PUBREL;
@@ -25,6 +26,7 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.MqttTestFixture;
 import io.quorummq.core.artemis.engine.RawMqttClient;
+import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.queue.ReplacingQueue;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.QueueAttributes;
@@ -45,6 +47,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests MQTT clients of shard 0 that subscribe to the topics of shard 1, whose names begin with "far". */
 final class MqttShardsTest {
@@ -209,6 +214,59 @@ final class MqttShardsTest {
         assertThat(resumed.take()).isEqualTo("kept");
         resumed.unsubscribe(filter);
         assertThat(queue(1, "team.far.shared")).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"near/left0, 0", "near/left1, 1", "far/left0, 0", "far/left1, 1"})
+    void memberThatLeavesFinishesItsMessagesOrReturnsThemToTheOthers(String topic, int shardOfOther) throws Exception {
+        var filter = "$share/team/" + topic;
+        var session = persistent(MQTT_5, "leaving");
+        var leaving = connect(session);
+        leaving.subscribe(filter, 1);
+        leaving.publish(topic, "finished");
+        leaving.publish(topic, "unfinished");
+        var finished = leaving.receive().variableHeader().packetId();
+        leaving.receive();
+        var login = shardOfOther == 0 ? TestEngine.CREDENTIAL : OF_OWNER;
+        var other = as(login, persistent(MQTT_5, "staying"));
+        try (var offline = new RawMqttClient(shards.shard(shardOfOther), other)) {
+            offline.subscribe(filter, 1);
+            offline.disconnect();
+        }
+
+        leaving.unsubscribe(filter);
+
+        try (var staying = new RawMqttClient(shards.shard(shardOfOther), other)) {
+            assertThat(staying.takeAll(topic)).isEmpty();
+            leaving.send(PUBACK, finished);
+            leaving.disconnect();
+            assertThat(staying.take()).isEqualTo("unfinished");
+            assertThat(staying.takeAll(topic)).isEmpty();
+            staying.unsubscribe(filter);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"near/outlived", "far/outlived"})
+    void memberThatHasLeftOutlivesItsSharedSubscription(String topic) throws Exception {
+        var filter = "$share/team/" + topic;
+        var leaving = connect(clean(MQTT_5, ""));
+        leaving.subscribe(filter, 1);
+        leaving.publish(topic, "finished");
+        leaving.publish(topic, "x".repeat(300_000));
+        var finished = leaving.receive().variableHeader().packetId();
+        leaving.receive();
+        var last = connect(clean(MQTT_5, ""));
+        last.subscribe(filter, 1);
+        leaving.unsubscribe(filter);
+        last.unsubscribe(filter);
+        last.subscribe(filter, 1);
+
+        leaving.send(PUBACK, finished);
+        leaving.publish(topic, "still connected");
+        leaving.disconnect();
+
+        assertThat(last.takeAll(topic)).containsExactly("still connected");
     }
 
     @Test

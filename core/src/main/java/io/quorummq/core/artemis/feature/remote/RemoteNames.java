@@ -6,7 +6,6 @@ import io.quorummq.core.thread.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -139,17 +138,17 @@ public final class RemoteNames {
                 : Optional.of(RemoteAddress.parse(found.get(0).get(0)).named(address));
     }
 
-    /** Returns whether the owner reports a {@linkplain #isRemote remote} address as only a topic. */
-    public boolean isKnownAsTopic(SimpleString address) throws Exception {
+    /** Returns false only if the owner reports that a {@linkplain #isRemote remote} address is no topic. */
+    public boolean mayBeTopic(SimpleString address) throws Exception {
         var owner = queues.shardsOf(address).get(0);
         var found = client.block(client.requestUnlessStalled(owner, Frame.Operation.QUERY_ADDRESS, address.toString())
                 .exceptionally(unavailable -> List.of())
                 .completeOnTimeout(List.of(), HINT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS));
-        return !found.isEmpty()
-                && RemoteAddress.parse(found.get(0))
+        return found.isEmpty()
+                || RemoteAddress.parse(found.get(0))
                         .named(address)
                         .getRoutingTypes()
-                        .equals(Set.of(RoutingType.MULTICAST));
+                        .contains(RoutingType.MULTICAST);
     }
 
     public AddressQueryResult queryAddress(SimpleString name) throws Exception {

@@ -61,8 +61,8 @@ public final class RestoringPackets implements Interceptor, ActiveMQServerSessio
         }
     }
 
-    /** Returns whether a core client may have created the session again after a reconnect. */
-    public static boolean mayBeRestored(ActiveMQServer server, ServerSession session) {
+    /** Returns whether a core client from 2.18 on has created the session again after a reconnect. */
+    public static boolean isRestored(ActiveMQServer server, ServerSession session) {
         return server.getBrokerSessionPlugins().stream()
                 .map(plugin -> plugin instanceof RestoringPackets packets ? packets.sessions.get(session) : null)
                 .anyMatch(expected -> expected != null && expected.isRestored);
@@ -70,8 +70,10 @@ public final class RestoringPackets implements Interceptor, ActiveMQServerSessio
 
     @Override
     public void afterCreateSession(ServerSession session) {
-        if (session.getRemotingConnection() instanceof CoreRemotingConnection) {
-            sessions.put(session, new Expected(restoring.remove(session.getRemotingConnection()) != null));
+        if (session.getRemotingConnection() instanceof CoreRemotingConnection connection) {
+            var isRestored = restoring.remove(connection) != null
+                    && connection.getChannelVersion() >= PacketImpl.ARTEMIS_2_18_0_VERSION;
+            sessions.put(session, new Expected(isRestored));
         }
     }
 

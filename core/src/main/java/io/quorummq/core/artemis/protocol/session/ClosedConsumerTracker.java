@@ -8,6 +8,8 @@ import io.quorummq.core.thread.Poller;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQUnBlockedException;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -19,7 +21,7 @@ import org.apache.activemq.artemis.core.server.ServerSession;
  * <p>Up to version 2.55, Artemis' JMS client treats {@code TOPIC::QUEUE} as a private subscription and deletes the
  * queue right after it has closed the consumer. To unsubscribe or to change a subscription, it always queries the queue
  * before it deletes it. The query is the only difference that the broker can see. If the client reconnects while it
- * closes the consumer, the request arrives in a session that has never had that consumer.
+ * closes the consumer or unsubscribes, the request arrives in a session that has seen neither, and fails.
  */
 final class ClosedConsumerTracker {
     /** More than one entry is needed only if several threads use the same session at once. */
@@ -62,7 +64,7 @@ final class ClosedConsumerTracker {
     }
 
     /** Returns whether the request to delete this queue must be ignored. */
-    boolean explainsDeletionOf(SimpleString queue) throws InterruptedException {
+    boolean explainsDeletionOf(SimpleString queue) throws InterruptedException, ActiveMQException {
         synchronized (this) {
             if (closed.contains(queue)) {
                 return isJms();
@@ -71,8 +73,17 @@ final class ClosedConsumerTracker {
                 return false;
             }
         }
-        return reconnects.hasJustReattached(session.getRemotingConnection())
-                && Poller.SYSTEM.until(MARK_WAIT_MAX, MARK_PERIOD, this::isJms);
+        if (reconnects.hasJustReattached(session.getRemotingConnection())
+                && Poller.SYSTEM.until(MARK_WAIT_MAX, MARK_PERIOD, this::isJms)) {
+            throw interrupted(queue);
+        }
+        return false;
+    }
+
+    /** The error that the client also throws if it loses its connection while it waits for a response. */
+    static ActiveMQException interrupted(SimpleString queue) {
+        return new ActiveMQUnBlockedException("a reconnect has interrupted the call for subscription " + queue
+                + ", which is unchanged; repeat the call");
     }
 
     private boolean isJms() {

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.artemis.feature.outbox.RemoteQueries;
 import io.quorummq.core.artemis.feature.outbox.SendTarget;
+import io.quorummq.core.artemis.protocol.reconnect.RestoringPackets;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import java.util.Optional;
@@ -87,14 +88,13 @@ record CoreRules(ActiveMQServer server, TenantSession session) implements Protoc
         return true;
     }
 
-    /**
-     * Unless {@link TopicQueries} can tell, the application may also have called {@code createTopic} and unsubscribed. The
-     * resource adapter queries no topic, and never unsubscribes in the session of a message-driven bean.
-     */
+    /** The resource adapter queries no topic, and never unsubscribes in the session of a message-driven bean. */
     @Override
     public boolean mayBeSubscribing(boolean followsTopicQuery) {
         return "inbound".equals(session.getMetaData("resource-adapter"))
-                || (followsTopicQuery && DeletionRules.isJmsSession(server, session));
+                || (followsTopicQuery
+                        && (DeletionRules.isJmsSession(server, session)
+                                || RestoringPackets.isRestored(server, session)));
     }
 
     /** The protocol itself creates no queue for a consumer, but its JMS client would have done so. */

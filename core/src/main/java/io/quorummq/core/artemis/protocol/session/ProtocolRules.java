@@ -88,7 +88,7 @@ interface ProtocolRules {
     /**
      * Returns whether the deletion of a subscription may be part of a request to subscribe.
      *
-     * @param followsTopicQuery whether the client has queried the topic right before the subscription
+     * @param followsTopicQuery whether {@link TopicQueries} shows that the client is subscribing
      */
     default boolean mayBeSubscribing(boolean followsTopicQuery) throws ReflectiveOperationException {
         return false;

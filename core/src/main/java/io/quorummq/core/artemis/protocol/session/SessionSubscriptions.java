@@ -9,8 +9,6 @@ import io.quorummq.core.artemis.protocol.reconnect.RestoringPackets;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.security.DelegatedLogin;
 import io.quorummq.core.artemis.security.QueueOwnershipPolicy;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -21,6 +19,7 @@ import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
+import org.apache.activemq.artemis.core.server.impl.QueueConfigurationUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Artemis and its JMS client compare the text of the stored filter with their own. If it differs, they delete the queue
  * and create it again, and only that last request has the new text. Such a deletion is therefore held until the session's
  * next request, and dropped if that creates the same subscription. {@link TopicQueries} tells it from one that unsubscribes.
+ * If a reconnect has removed that evidence, the interrupted call fails, and changes nothing.
  */
 public final class SessionSubscriptions {
     private static final Logger LOG = LoggerFactory.getLogger(SessionSubscriptions.class);
@@ -60,12 +60,11 @@ public final class SessionSubscriptions {
     /** Until its first query, deletion or send, a restored session may continue a call that began before the reconnect. */
     private volatile boolean isUnused = true;
 
+    /** The subscription that the client was told not to replace, because its request to subscribe may have been interrupted. */
+    private volatile @Nullable Lookup irreplaceable;
+
     private record Lookup(
-            SimpleString requested,
-            SimpleString actual,
-            QueueQueryResult found,
-            boolean followsTopicQuery,
-            boolean isFirst) {}
+            SimpleString requested, SimpleString actual, QueueQueryResult found, boolean followsTopicQuery) {}
 
     SessionSubscriptions(ActiveMQServer server, TenantSession session, SessionQueueRequests requests) {
         this.server = server;
@@ -90,7 +89,8 @@ public final class SessionSubscriptions {
     }
 
     void onBindingQuery(SimpleString address) {
-        isUnused = false;
+        // A restored session gets its client ID back only after it has resumed.
+        isUnused = isUnused && !topics.mayUnsubscribe();
         finishDeletion(held);
         topics.begin(address);
         last = null;
@@ -119,9 +119,10 @@ public final class SessionSubscriptions {
 
     QueueQueryResult query(SimpleString name) throws Exception {
         var before = topics.end();
-        var topic = before == null || before.awaitsCreation() ? null : before.address();
+        var topic = before != null && before.wasCreated() ? before.address() : null;
         var previous = last;
         last = null;
+        irreplaceable = null;
         finishDeletion(held);
         var lookup = find(name, topic);
         if (!lookup.found().isExists() && mayBeGlobal(name, before == null ? null : before.address(), previous)) {
@@ -130,9 +131,15 @@ public final class SessionSubscriptions {
         if (isSubscription(lookup.found()) && finishDeletionsOfOtherSessions(lookup)) {
             lookup = find(name, topic);
         }
-        isUnused = false;
         var found = lookup.found();
         last = isSubscription(found) ? lookup : null;
+        var isInterrupted = !lookup.followsTopicQuery() && mayBeInterrupted(name) && isReplaceable(found);
+        isUnused = false;
+        if (isInterrupted) {
+            // A subscriber leaves such a queue alone, so that a deletion can only come from unsubscribing.
+            irreplaceable = lookup;
+            return shown(found, found.getFilterString(), true);
+        }
         var request = expected;
         return request != null && found.isExists() ? withSpelling(found, request.filter()) : found;
     }
@@ -145,7 +152,7 @@ public final class SessionSubscriptions {
     private Lookup lookUp(SimpleString requested, SimpleString actual, @Nullable SimpleString queried)
             throws Exception {
         var found = requests.query(actual);
-        return new Lookup(requested, actual, found, queried != null && queried.equals(found.getAddress()), isUnused);
+        return new Lookup(requested, actual, found, queried != null && queried.equals(found.getAddress()));
     }
 
     /** Looks for a missing subscription under another name. */
@@ -216,17 +223,22 @@ public final class SessionSubscriptions {
 
     /** Shows Artemis its own text if the stored filter means the same. */
     private static QueueQueryResult withSpelling(QueueQueryResult found, @Nullable SimpleString filter) {
-        if (Objects.equals(found.getFilterString(), filter)
-                || !SelectorEquivalence.areSame(found.getFilterString(), filter)) {
-            return found;
-        }
+        return Objects.equals(found.getFilterString(), filter)
+                        || !SelectorEquivalence.areSame(found.getFilterString(), filter)
+                ? found
+                : shown(found, filter, found.isConfigurationManaged());
+    }
+
+    private static QueueQueryResult shown(
+            QueueQueryResult found, @Nullable SimpleString filter, @Nullable Boolean isConfigurationManaged) {
         var shown = QueueConfiguration.of(found.getName())
                 .setAddress(found.getAddress())
                 .setRoutingType(found.getRoutingType())
                 .setDurable(found.isDurable())
                 .setAutoCreated(found.isAutoCreated())
-                .setConfigurationManaged(found.isConfigurationManaged())
+                .setConfigurationManaged(isConfigurationManaged)
                 .setFilterString(filter);
+        QueueConfigurationUtils.applyStaticDefaults(shown);
         return new QueueQueryResult(
                 shown, found.getConsumerCount(), found.getMessageCount(), found.isAutoCreateQueues(), true, null);
     }
@@ -235,6 +247,10 @@ public final class SessionSubscriptions {
     SimpleString actualName(SimpleString name) throws Exception {
         var lookup = last;
         if (lookup != null && lookup.requested().equals(name)) {
+            if (lookup.equals(irreplaceable)) {
+                last = null; // The client has not compared its selector.
+                throw ClosedConsumerTracker.interrupted(name);
+            }
             return lookup.actual();
         }
         return otherNameOf(name).equals(name) ? name : find(name, null).actual();
@@ -242,9 +258,13 @@ public final class SessionSubscriptions {
 
     void delete(SimpleString name, boolean enforceSecurity) throws Exception {
         finishDeletion(held);
-        var lookup = isUnused && enforceSecurity ? lostQueryOf(name) : last;
+        var isInterrupted = enforceSecurity && mayBeInterrupted(name) && isReplaceable(findWithoutQuery(name));
+        var lookup = last;
         isUnused = false;
         last = null;
+        if (isInterrupted) {
+            throw ClosedConsumerTracker.interrupted(name);
+        }
         if (lookup == null || !lookup.requested().equals(name)) {
             // A query would make a core client's request look like one to unsubscribe; see ClosedConsumerTracker.
             requests.delete(protocol() instanceof OpenWireRules ? actualName(name) : name, enforceSecurity);
@@ -255,34 +275,28 @@ public final class SessionSubscriptions {
         }
     }
 
-    /** Repeats the query that the client may have sent before it reconnected. */
-    private @Nullable Lookup lostQueryOf(SimpleString name) throws Exception {
-        if (!(protocol() instanceof CoreRules) || !hasClientId(name)) {
-            return null;
-        }
-        for (var actual : new LinkedHashSet<>(List.of(name, otherNameOf(name)))) {
-            var lookup = new Lookup(name, actual, requests.find(actual), false, true);
-            if (lookup.found().isExists()) {
-                return isSubscription(lookup.found()) && mayBeCreatedAgain(lookup) ? lookup : null;
-            }
-        }
-        return null;
+    /** Returns whether this request may continue a call of a core client that began before it reconnected. */
+    private boolean mayBeInterrupted(SimpleString name) {
+        return isUnused && hasClientId(name) && RestoringPackets.isRestored(server, session);
+    }
+
+    private QueueQueryResult findWithoutQuery(SimpleString name) throws Exception {
+        var own = requests.find(name);
+        return own.isExists() ? own : requests.find(otherNameOf(name));
+    }
+
+    /** Returns whether a client would replace the subscription in order to resume it with another spelling. */
+    private static boolean isReplaceable(QueueQueryResult queue) {
+        return isSubscription(queue)
+                && queue.getFilterString() != null
+                && queue.isDurable()
+                && queue.getConsumerCount() == 0;
     }
 
     private boolean mayBeCreatedAgain(Lookup lookup) throws Exception {
-        return lookup.found().getFilterString() != null
-                && lookup.found().isDurable()
-                && lookup.found().getConsumerCount() == 0
+        return isReplaceable(lookup.found())
                 && !(session.getRemotingConnection() instanceof DelegatedLogin)
-                && (protocol().mayBeSubscribing(lookup.followsTopicQuery() && hasClientId(lookup.requested()))
-                        || mayContinueAfterReconnect(lookup));
-    }
-
-    private boolean mayContinueAfterReconnect(Lookup lookup) {
-        return protocol() instanceof CoreRules
-                && (lookup.isFirst() || lookup.followsTopicQuery())
-                && hasClientId(lookup.requested())
-                && RestoringPackets.mayBeRestored(server, session);
+                && protocol().mayBeSubscribing(lookup.followsTopicQuery() && hasClientId(lookup.requested()));
     }
 
     private void hold(Lookup subscription) throws Exception {
@@ -300,10 +314,12 @@ public final class SessionSubscriptions {
     /**
      * Must be called before a queue is created.
      *
-     * @return true if the request only resumes a subscription, so that nothing is to be created
+     * @return true if the request only resumes a subscription or names an existing queue, so that nothing is to be created
      */
     boolean resumes(QueueConfiguration queue, boolean isShared) throws Exception {
-        topics.end();
+        if (topics.takesCreation(queue)) {
+            return true;
+        }
         var lookup = isShared && held == null ? last : held;
         if (lookup == null || !lookup.requested().equals(queue.getName())) {
             finishDeletion(held);

@@ -478,16 +478,18 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     public void addMetaData(String key, String data) throws Exception {
         queueRules.checkClientId(key, data);
         var tenant = names.tenant();
-        super.addMetaData(
-                key,
-                key.equals(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY)
-                        ? tenant.addressOf(tenant.nameOf(data))
-                        : data);
+        var isClientId = key.equals(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY);
+        var own = isClientId ? tenant.addressOf(tenant.nameOf(data)) : data;
+        super.addMetaData(key, own);
+        if (isClientId && remotingConnection.getClientID() == null) {
+            remotingConnection.setClientID(own); // A client that has reconnected states it only here.
+        }
     }
 
     /** Grants producer credits, with a delay if the Core client is exceeding a rate limit. */
     @Override
     public void requestProducerCredits(SimpleString address, int credits) throws Exception {
+        subscriptions.topics().onCreditRequest(address);
         // The messages for such an address are rejected.
         if (!isVisible(address) || !admission.limits().texts().allowsName(removePrefix(address), remotingConnection)) {
             callback.sendProducerCreditsMessage(credits, address);

@@ -5,7 +5,7 @@ import io.quorummq.core.artemis.protocol.session.ResolvedName.Local;
 import io.quorummq.core.artemis.protocol.session.ResolvedName.Remote;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.tenant.TenantResolver;
-import java.util.Set;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For {@code createTopic} and {@code unsubscribe}, it sends the same requests as for the start of a change of the selector.
  * They differ if the topic is reported as yet to be auto-created: a subscriber then asks to create it, and
- * {@code createTopic} does not. A producer does too, but announces itself next.
+ * {@code createTopic} does not. A producer does too, but announces itself or asks for credit next.
+ * The client's requests to create what in fact exists are answered here, so they need no permission.
  */
 final class TopicQueries {
     private final ActiveMQServer server;
@@ -31,9 +32,10 @@ final class TopicQueries {
     /**
      * The client's previous request.
      *
-     * @param awaitsCreation whether the topic was reported as missing, and the client has not asked to create it
+     * @param concealed the true response if the topic was reported as missing, until the client asks to create it
+     * @param wasCreated whether the client has asked to create the topic
      */
-    record Query(SimpleString address, boolean awaitsCreation) {}
+    record Query(SimpleString address, @Nullable BindingQueryResult concealed, boolean wasCreated) {}
 
     TopicQueries(ActiveMQServer server, TenantSession session) {
         this.server = server;
@@ -41,7 +43,7 @@ final class TopicQueries {
     }
 
     void begin(SimpleString address) {
-        previous = new Query(address, false);
+        previous = new Query(address, null, false);
     }
 
     /** Returns the response to the query that has just begun. */
@@ -50,12 +52,12 @@ final class TopicQueries {
         if (query == null || !actual.isExists() || !mayUnsubscribe() || !mayHaveSelector(query.address())) {
             return actual;
         }
-        previous = new Query(query.address(), true);
+        previous = new Query(query.address(), actual, false);
         return new BindingQueryResult(
                 false,
                 actual.getAddressInfo(),
                 actual.getQueueNames(),
-                actual.isAutoCreateQueues(),
+                actual.isAutoCreateQueues() || actual.getQueueNames().contains(query.address()),
                 true,
                 actual.isDefaultPurgeOnNoConsumers(),
                 actual.getDefaultMaxConsumers(),
@@ -67,37 +69,57 @@ final class TopicQueries {
                 actual.getDefaultDelayBeforeDispatch());
     }
 
-    /** Older clients do not announce their producers. */
-    private boolean mayUnsubscribe() {
+    /** Returns whether the session is known to belong to a JMS client with a client ID. Artemis 1.x cannot create an address. */
+    boolean mayUnsubscribe() {
         return session.getRemotingConnection() instanceof CoreRemotingConnection connection
+                && connection.getChannelVersion() >= PacketImpl.ADDRESSING_CHANGE_VERSION
                 && connection.getClientID() != null
-                && connection.getChannelVersion() >= PacketImpl.ARTEMIS_2_28_0_VERSION
                 && DeletionRules.isJmsSession(server, session);
     }
 
-    /** Returns whether the address is only a topic, and may have an inactive durable subscription with a selector. */
+    /** Returns whether the address may have a durable subscription with a selector. */
     private boolean mayHaveSelector(SimpleString address) throws Exception {
         if (CompositeAddress.isFullyQualified(address) || TenantResolver.isGeneratedName(address.toString())) {
             return false;
         }
         var topic = session.names().resolveAddress(address);
         if (topic instanceof Remote remote) {
-            return remote.owners().isKnownAsTopic(topic.name());
+            return remote.owners().mayBeTopic(topic.name());
         }
-        var info = topic instanceof Local ? server.getAddressInfo(topic.name()) : null;
-        return info != null
-                && info.getRoutingTypes().equals(Set.of(RoutingType.MULTICAST))
+        return topic instanceof Local
                 && server.getPostOffice().listQueuesForAddress(topic.name()).stream()
-                        .anyMatch(queue ->
-                                queue.isDurable() && queue.getFilter() != null && queue.getConsumerCount() == 0);
+                        .anyMatch(queue -> queue.getRoutingType() == RoutingType.MULTICAST
+                                && queue.isDurable()
+                                && queue.getFilter() != null);
     }
 
     /** Returns whether the client only asks for this address because it was reported as missing. */
     boolean takesCreation(SimpleString address) {
-        var query = previous;
         var own = session.removePrefix(address);
-        begin(own); // The client may have reconnected since its query.
-        return query != null && query.awaitsCreation() && query.address().equals(own);
+        var wasConcealed = concealedAt(own) != null;
+        previous = new Query(own, null, true); // The client may have reconnected since its query.
+        return wasConcealed;
+    }
+
+    /** Returns whether the client only asks for this queue because its address was reported as missing. */
+    boolean takesCreation(QueueConfiguration queue) {
+        var own = session.removePrefix(queue.getName());
+        var actual = concealedAt(own);
+        end();
+        return actual != null && actual.getQueueNames().contains(own);
+    }
+
+    private @Nullable BindingQueryResult concealedAt(SimpleString address) {
+        var query = previous;
+        return query != null && query.address().equals(address) ? query.concealed() : null;
+    }
+
+    /** A client before 2.28 announces a producer only in this way. */
+    void onCreditRequest(SimpleString address) {
+        var query = previous;
+        if (query != null && query.address().equals(session.removePrefix(address))) {
+            end();
+        }
     }
 
     /** Must be called for any other request. Returns the query if that was the previous one. */

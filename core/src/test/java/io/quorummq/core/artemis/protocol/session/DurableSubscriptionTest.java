@@ -12,6 +12,9 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -22,12 +25,16 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.core.client.FailoverEventType;
 import org.apache.activemq.artemis.core.client.impl.ClientSessionInternal;
+import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQSession;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DurableSubscriptionTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String SELECTOR = "JMSPriority > 2";
+    private static final String RESPELLED = "(JMSPriority>2)";
 
     private static LinkedShards shards;
     private static int names;
@@ -74,7 +82,9 @@ final class DurableSubscriptionTest {
     }
 
     private List<Queue> subscriptions() throws Exception {
-        return owner.server().getPostOffice().listQueuesForAddress(SimpleString.of(topic));
+        return owner.server().getPostOffice().listQueuesForAddress(SimpleString.of(topic)).stream()
+                .filter(queue -> queue.getRoutingType() == RoutingType.MULTICAST)
+                .toList();
     }
 
     private MessageConsumer subscribe(Session session, String selector, boolean noLocal) throws JMSException {
@@ -182,54 +192,62 @@ final class DurableSubscriptionTest {
 
         try (var connection = connect(Protocol.CORE, "app")) {
             var session = connection.createSession();
+            var consumer = subscribe(session, SELECTOR, false);
             var news = session.createTopic(topic);
             if (createsProducer) {
                 session.createProducer(news);
             }
+            consumer.close();
             session.unsubscribe(name);
 
             assertThat(subscriptions()).isEmpty();
         }
     }
 
-    /** The ways in which a session gets the requests that resume a subscription without the query of its topic. */
-    enum Resumption {
-        RECONNECT_BEFORE_QUERY,
-        RECONNECT_BEFORE_DELETION,
-        RESOURCE_ADAPTER
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false"})
+    void olderClientAndTopicThatIsAlsoAQueueMakeNoDifference(boolean isAlsoQueue, boolean isOlderClient)
+            throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
+        if (isAlsoQueue) {
+            owner.server().updateAddressInfo(SimpleString.of(topic), EnumSet.allOf(RoutingType.class));
+            owner.server().createQueue(QueueConfiguration.of(topic).setRoutingType(RoutingType.ANYCAST));
+        }
+
+        try (var connection = connect(Protocol.CORE, "app")) {
+            var session = connection.createSession();
+            if (isOlderClient) {
+                pretendOlderClient(session);
+            }
+            if (isAlsoQueue) {
+                var queue = session.createQueue(topic);
+                session.createBrowser(queue).close();
+                session.createProducer(queue).send(session.createMessage());
+                try (var consumer = session.createConsumer(session.createQueue(topic))) {
+                    assertThat(consumer.receive(PATIENCE.toMillis())).isNotNull();
+                }
+            }
+            subscribe(session, RESPELLED, false).close();
+            assertThat(subscriptions()).singleElement().returns(1L, Queue::getMessageCount);
+
+            var news = session.createTopic(topic);
+            if (isOlderClient) {
+                session.createProducer(news);
+            }
+            session.unsubscribe(name);
+            assertThat(subscriptions()).isEmpty();
+        }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void sameSelectorKeepsTheBacklogWithoutAQueryOfTheTopic(Resumption resumption) throws Exception {
+    @Test
+    void resourceAdapterResumesWithoutAQueryOfTheTopic() throws Exception {
         subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
         var queue = subscriptions().get(0).getName();
-        var entry = shards.shard(0);
-        var url = "tcp://127.0.0.1:" + entry.port() + "?reconnectAttempts=-1&retryInterval=50";
 
-        try (var factory = new ActiveMQConnectionFactory(url);
-                var connection =
-                        factory.createConnection(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey())) {
-            connection.setClientID("app-" + name);
-            var session = (ActiveMQSession) connection.createSession();
-            session.createConsumer(session.createQueue("near-idle"));
-            var core = (ClientSessionInternal) session.getCoreSession();
-            if (resumption == Resumption.RESOURCE_ADAPTER) {
-                core.addMetaData("resource-adapter", "inbound");
-            } else {
-                var restored = new CountDownLatch(1);
-                core.addFailoverListener(event -> {
-                    if (event == FailoverEventType.FAILOVER_COMPLETED) {
-                        restored.countDown();
-                    }
-                });
-                var lost = entry.server().getSessionByID(core.getName()).getRemotingConnection();
-                lost.getTransportConnection().forceClose();
-                await().atMost(PATIENCE).until(() -> restored.getCount() == 0);
-            }
-            if (resumption != Resumption.RECONNECT_BEFORE_DELETION) {
-                core.queueQuery(queue);
-            }
+        try (var connection = connect(Protocol.CORE, "app")) {
+            var core = coreOf(connection.createSession());
+            core.addMetaData("resource-adapter", "inbound");
+            core.queueQuery(queue);
             core.deleteQueue(queue);
             core.createQueue(QueueConfiguration.of(queue).setAddress(topic).setFilterString("(AMQPriority>2)"));
 
@@ -237,7 +255,86 @@ final class DurableSubscriptionTest {
         }
     }
 
-    /** What a core client does after it has unsubscribed with the same requests that begin a change of the selector. */
+    @ParameterizedTest
+    @ValueSource(strings = {"queueQuery", "deleteQueue"})
+    void subscribingAcrossAReconnectFailsAndKeepsTheBacklog(String request) throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
+
+        withReconnectBefore(request, session -> {
+            assertThatThrownBy(() -> subscribe(session, RESPELLED, false)).hasMessageContaining("repeat the call");
+            subscribe(session, RESPELLED, false).close();
+            assertThat(subscriptions()).singleElement().returns(1L, Queue::getMessageCount);
+        });
+    }
+
+    @Test
+    void subscriptionIsGoneWhenTheFirstCallAfterAReconnectUnsubscribes() throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
+
+        withReconnectBefore("queueQuery", session -> {
+            session.unsubscribe(name);
+            assertThat(subscriptions()).isEmpty();
+        });
+    }
+
+    @Test
+    void unsubscribingAcrossAReconnectFailsAndCanBeRepeated() throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
+
+        withReconnectBefore("deleteQueue", session -> {
+            assertThatThrownBy(() -> session.unsubscribe(name)).hasMessageContaining("repeat the call");
+            session.createTopic(topic);
+            session.unsubscribe(name);
+            assertThat(subscriptions()).isEmpty();
+        });
+    }
+
+    /** Provides a JMS session whose client reconnects right before it first calls that method of its core session. */
+    private void withReconnectBefore(String method, ThrowingConsumer<Session> work) throws Exception {
+        var url = "tcp://127.0.0.1:" + shards.shard(0).port() + "?reconnectAttempts=-1&retryInterval=50";
+        try (var factory = new ActiveMQConnectionFactory(url);
+                var connection =
+                        factory.createConnection(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey())) {
+            connection.setClientID("app-" + name);
+            var session = connection.createSession();
+            session.createConsumer(session.createQueue("near-idle"));
+            var core = coreOf(session);
+            var restored = new CountDownLatch(1);
+            core.addFailoverListener(event -> {
+                if (event == FailoverEventType.FAILOVER_COMPLETED) {
+                    restored.countDown();
+                }
+            });
+            InvocationHandler interrupter = (proxy, called, arguments) -> {
+                if (called.getName().equals(method) && restored.getCount() > 0) {
+                    brokerEndOf(core).getTransportConnection().forceClose();
+                    await().atMost(PATIENCE).until(() -> restored.getCount() == 0);
+                }
+                try {
+                    return called.invoke(core, arguments);
+                } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                }
+            };
+            var field = ActiveMQSession.class.getDeclaredField("session");
+            field.setAccessible(true);
+            field.set(
+                    session,
+                    Proxy.newProxyInstance(
+                            getClass().getClassLoader(), new Class<?>[] {ClientSessionInternal.class}, interrupter));
+            work.accept(session);
+        }
+    }
+
+    private static ClientSessionInternal coreOf(Session session) {
+        return (ClientSessionInternal) ((ActiveMQSession) session).getCoreSession();
+    }
+
+    private static RemotingConnection brokerEndOf(ClientSessionInternal core) {
+        return shards.shard(0).server().getSessionByID(core.getName()).getRemotingConnection();
+    }
+
+    /** What an older client does after it has unsubscribed with the same requests that begin a change of the selector. */
     enum Afterward {
         CLOSES,
         SENDS,
@@ -247,15 +344,15 @@ final class DurableSubscriptionTest {
 
     @ParameterizedTest
     @EnumSource
-    void coreClientUnsubscribesRightAfterItHasLookedUpATopicThatIsAlsoAQueue(Afterward afterward) throws Exception {
+    void olderClientUnsubscribesRightAfterItHasCreatedASecondProducer(Afterward afterward) throws Exception {
         subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
         var original = subscriptions().get(0).getID();
-        owner.server().updateAddressInfo(SimpleString.of(topic), EnumSet.allOf(RoutingType.class));
 
         try (var connection = connect(Protocol.CORE, "app")) {
             var session = connection.createSession();
-            var producer = session.createProducer(session.createQueue("near-log"));
-            session.createTopic(topic);
+            pretendOlderClient(session);
+            session.createProducer(session.createTopic(topic));
+            var producer = session.createProducer(session.createTopic(topic));
             session.unsubscribe(name);
 
             switch (afterward) {
@@ -269,6 +366,15 @@ final class DurableSubscriptionTest {
                     .untilAsserted(() ->
                             assertThat(subscriptions()).extracting(Queue::getID).doesNotContain(original));
         }
+    }
+
+    /** Leaves out the packets that clients before 2.28 do not have. */
+    private static void pretendOlderClient(Session session) {
+        coreOf(session)
+                .getSessionFactory()
+                .getServerLocator()
+                .addOutgoingInterceptor((packet, connection) -> packet.getType() != PacketImpl.CREATE_PRODUCER
+                        && packet.getType() != PacketImpl.REMOVE_PRODUCER);
     }
 
     @ParameterizedTest
@@ -289,8 +395,7 @@ final class DurableSubscriptionTest {
             }
             var session = connection.createSession();
             var consumer = session.createSharedDurableConsumer(session.createTopic(topic), name, SELECTOR);
-            var id = ((ClientSessionInternal) ((ActiveMQSession) session).getCoreSession()).getName();
-            var lost = entry.server().getSessionByID(id).getRemotingConnection();
+            var lost = brokerEndOf(coreOf(session));
             lost.getTransportConnection().forceClose();
             await().atMost(PATIENCE).until(lost::isDestroyed);
             publish();

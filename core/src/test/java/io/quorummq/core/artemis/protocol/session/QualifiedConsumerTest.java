@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.protocol.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.artemis.engine.TestEngine;
 import jakarta.jms.Connection;
@@ -89,7 +90,7 @@ public class QualifiedConsumerTest {
                     .getChannel(ChannelImpl.CHANNEL_ID.SESSION.id, -1)
                     .sendBlocking(new ReattachSessionMessage("previous", 0), PacketImpl.REATTACH_SESSION_RESP);
 
-            core.deleteQueue("interrupted");
+            assertThatThrownBy(() -> core.deleteQueue("interrupted")).hasMessageContaining("repeat the call");
             assertThat(queue("interrupted")).isNotNull();
 
             session.unsubscribe("interrupted");

@@ -53,9 +53,12 @@ final class Copy {
         return parts().allMatch(part -> allowed.stream().map(part).anyMatch(part.apply(actual)::equals));
     }
 
-    /** Returns the number of different flags that {@link #allows} accepts. */
-    long variants(Session session) {
-        var allowed = recipients.getOrDefault(session, Set.of());
+    /** Returns the number of different sessions and flags that {@link #allows} accepts. */
+    long variants() {
+        return recipients.values().stream().mapToLong(Copy::variantsOf).sum();
+    }
+
+    private static long variantsOf(Set<Flags> allowed) {
         return parts().mapToLong(part -> allowed.stream().map(part).distinct().count())
                 .reduce(1, Math::multiplyExact);
     }

@@ -68,7 +68,7 @@ final class DeliveryCheck {
                 .filter(copy -> packet.carries(copy.message))
                 // A copy that allows more is left for a later packet, which may fit no other.
                 .sorted(Comparator.<Copy, Boolean>comparing(copy -> !copy.isRequired)
-                        .thenComparingLong(copy -> copy.variants(session)))
+                        .thenComparingLong(Copy::variants))
                 .toList();
         var match = candidates.stream()
                 .filter(copy -> copy.allows(session, packet.flags()))

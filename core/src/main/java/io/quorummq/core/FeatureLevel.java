@@ -146,6 +146,9 @@ public interface FeatureLevel {
     /** The level at which an envelope lets its owner drop the message where a local one would be dropped. */
     int FORWARDED_DROPS = 7;
 
+    /** The level at which a paged message of a last-value queue is recorded as replaced. */
+    int REPLACED_PAGED_VALUES = 7;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

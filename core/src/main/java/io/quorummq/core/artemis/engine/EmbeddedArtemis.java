@@ -53,6 +53,7 @@ import io.quorummq.core.artemis.queue.DelayTargets;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.ExclusiveConsumers;
 import io.quorummq.core.artemis.queue.MessageGroupLimit;
+import io.quorummq.core.artemis.queue.ReplacedPagedValues;
 import io.quorummq.core.artemis.queue.SeenEngine;
 import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
 import io.quorummq.core.artemis.queue.catalog.DeletedTemporaryQueues;
@@ -203,6 +204,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 delivery,
                 new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
                 new SeenEngine(server, context.level(), context.clock(), settings.flagsQpidJms()),
+                new ReplacedPagedValues(server, context.level()),
                 new LeaseLoader(queues),
                 new RewindEngine(server, context, settings.rewindDiskMax()),
                 new PluginEngine(server, security.owners()::of, context.budget(), context.clock()),

@@ -54,7 +54,7 @@ final class EngineLastValueQueue extends ReplacingQueue
             ActiveMQServer server,
             GateQueueFactory factory,
             EngineContext context) {
-        super(configuration, filter, pages, server, factory);
+        super(configuration, filter, pages, server, factory, context.part(ReplacedPagedValues.class));
         this.isPausedByEngine = context.pauses(configuration);
         this.server = server;
         this.departures = new DepartureHandler(this, context.rulesAt(getAddress()), server, context);

@@ -111,6 +111,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
     public void queueRemoved(Queue queue) {
         super.queueRemoved(queue);
         context.part(SeenEngine.class).remove(queue);
+        context.part(ReplacedPagedValues.class).removeAll(queue);
         if (queue instanceof GateQueue gate) {
             context.queues().remove(gate);
             var delayed = context.part(DelayEngine.class).forget(gate.getID());

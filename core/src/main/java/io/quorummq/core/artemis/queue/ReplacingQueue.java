@@ -45,13 +45,15 @@ public abstract class ReplacingQueue extends QueueImpl {
     private final LastValueOrder order = new LastValueOrder(this::keyOf);
     private final AtomicBoolean isSweepPending = new AtomicBoolean();
     private final ActiveMQServer server;
+    private final ReplacedPagedValues replaced;
 
     ReplacingQueue(
             QueueConfiguration configuration,
             @Nullable Filter filter,
             @Nullable PageSubscription pages,
             ActiveMQServer server,
-            GateQueueFactory factory) {
+            GateQueueFactory factory,
+            ReplacedPagedValues replaced) {
         super(
                 configuration,
                 filter,
@@ -65,6 +67,7 @@ public abstract class ReplacingQueue extends QueueImpl {
                 server,
                 factory);
         this.server = server;
+        this.replaced = replaced;
     }
 
     /** Returns the keys of the unacknowledged messages in memory. A key that has a text form is a {@link SimpleString}. */
@@ -118,7 +121,9 @@ public abstract class ReplacingQueue extends QueueImpl {
 
     @Override
     public synchronized void addTail(MessageReference ref, boolean direct) {
-        if (!scheduleIfPossible(ref)) {
+        if (replaced.contains(ref)) {
+            deleteReplaced(ref, false);
+        } else if (!scheduleIfPossible(ref)) {
             makeNewest(ref);
             super.addTail(ref, direct && !isNonDestructive());
         }
@@ -147,7 +152,7 @@ public abstract class ReplacingQueue extends QueueImpl {
         } else if (isReturning(ref)) {
             order.addAsOldest(ref);
         }
-        if (order.isSuperseded(ref)) {
+        if (order.isSuperseded(ref) || replaced.contains(ref)) {
             deleteReplaced(ref, false);
         } else {
             super.addHead(ref, scheduling);
@@ -196,13 +201,15 @@ public abstract class ReplacingQueue extends QueueImpl {
     }
 
     /**
-     * Stores the acknowledgements of the values that this one has superseded. They remain in memory until their consumers
-     * are done with them. Artemis ignores the second acknowledgement of a message in the journal, but not of a paged one.
+     * Stores that this value has superseded the older ones. They remain in memory until their consumers are done with them.
+     * Artemis ignores the second acknowledgement of a message in the journal.
      */
     private void keepOlderFromRestart(MessageReference ref, @Nullable Transaction tx) {
         for (var older : order.takeOlder(ref, tx)) {
             try {
-                if (isDurable() && older.isDurable() && !older.isPaged()) {
+                if (isDurable() && older.isPaged()) {
+                    replaced.add(older);
+                } else if (isDurable() && older.isDurable()) {
                     server.getStorageManager().storeAcknowledge(getID(), older.getMessageID());
                 }
             } catch (Exception e) {
@@ -267,6 +274,7 @@ public abstract class ReplacingQueue extends QueueImpl {
     public void postAcknowledge(MessageReference ref, AckReason reason, boolean delivering) {
         if (!isNonDestructive() || reason != AckReason.NORMAL) {
             order.remove(ref);
+            replaced.remove(ref);
         }
         super.postAcknowledge(ref, reason, delivering);
     }

@@ -34,13 +34,17 @@ final class LastValueTest {
     private Path home;
 
     private void start(Duration redeliveryDelay) throws JMSException {
+        start(redeliveryDelay, "");
+    }
+
+    private void start(Duration redeliveryDelay, String moreSettings) throws JMSException {
         engine = TestEngine.withBrokerXml(
                 home,
                 xml -> xml.replace(
                         "</address-settings>",
                         "<address-setting match=\"prices\"><default-last-value-key>article</default-last-value-key>"
                                 + "<redelivery-delay>" + redeliveryDelay.toMillis() + "</redelivery-delay>"
-                                + "</address-setting></address-settings>"));
+                                + moreSettings + "</address-setting></address-settings>"));
         connection = engine.core();
     }
 
@@ -132,6 +136,25 @@ final class LastValueTest {
         await().atMost(PATIENCE).until(() -> queue().getScheduledCount() == 0);
         assertThat(queue().getMessagesAdded()).isEqualTo(wasDelayed ? 1 : 0);
         assertThat(drain()).isEqualTo(wasDelayed ? List.of("new") : List.of());
+    }
+
+    @Test
+    void pagedValueThatWasInDeliveryAtACrashDoesNotFollowANewerOne(@TempDir Path crashed) throws Exception {
+        start(Duration.ZERO, TestEngine.PAGING);
+        sendAndHold("in the journal");
+        assertThat(queue().getPagingStore().isPaging()).isTrue();
+        sendAndHold("old");
+        sendAndHold("new").commit();
+
+        TestEngine.copy(home, crashed);
+        stop();
+        home = crashed;
+        start(Duration.ZERO, TestEngine.PAGING);
+
+        assertThat(drain()).isEmpty();
+        await().atMost(PATIENCE).until(() -> queue().getMessagesReplaced() == 1 && queue().getMessageCount() == 0);
+        send("next", 0);
+        hold("next");
     }
 
     @Test

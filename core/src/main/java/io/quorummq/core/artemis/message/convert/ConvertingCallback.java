@@ -30,6 +30,7 @@ public final class ConvertingCallback implements SessionCallback {
     private final InstantSource clock;
     private final DeliveryConverter form;
     private final OrderlyRelease orderly;
+    private final InheritedRoutingType routingType;
     private final BrowserEndMarkers browserEnds = new BrowserEndMarkers();
 
     /**
@@ -53,6 +54,7 @@ public final class ConvertingCallback implements SessionCallback {
         this.session = session;
         this.setAside = setAside;
         this.attempts = attempts;
+        this.routingType = new InheritedRoutingType(session, attempts::usesCoreApi);
         this.orderly = new OrderlyRelease(session, conversions.transport());
         this.form = session instanceof AMQPSessionCallback
                 ? new AmqpDeliveryConverter()
@@ -93,7 +95,7 @@ public final class ConvertingCallback implements SessionCallback {
         var isOpenWire = WireFormat.of(consumer) == WireFormat.OPENWIRE;
         MessageReference shown;
         try {
-            var converted = form.of(stored, consumer);
+            var converted = routingType.mark(stored, form.of(stored, consumer), consumer);
             if (isOpenWire && deliveryCount > ref.getDeliveryCount()) {
                 converted = OpenWireDeliveryConverter.exemptFromRedeliveryLimit(stored, converted);
             }
@@ -128,7 +130,7 @@ public final class ConvertingCallback implements SessionCallback {
         noteDeliveryTime(stored, consumer);
         var head = CoreMessageCopier.withoutFalseMarks(stored, CoreMessageCopier::head);
         var size = session.sendLargeMessage(
-                convertedReference(ref, stored, DeliveryModes.head(head)),
+                convertedReference(ref, stored, routingType.mark(stored, DeliveryModes.head(head), consumer)),
                 consumer,
                 bodySize,
                 attempts.shownCount(ref, consumer, deliveryCount));

@@ -66,6 +66,10 @@ public final class DeliveryAttemptTracker {
         }
     }
 
+    boolean usesCoreApi(ServerConsumer consumer) {
+        return usesCoreApi.test(consumer);
+    }
+
     /** Notes that the client of an open session has returned a message, which its application may have received. */
     void onReturn(ServerConsumer consumer, MessageReference ref) {
         if (consumer.getAttachment(CORE_API) == null) {

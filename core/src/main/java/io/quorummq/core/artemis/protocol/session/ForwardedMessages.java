@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.message.AddedFields;
 import io.quorummq.core.artemis.message.AmqpPeer;
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.message.convert.InheritedRoutingType;
 import io.quorummq.core.artemis.message.convert.SubstituteIds;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import org.apache.activemq.artemis.api.core.Message;
@@ -91,28 +92,26 @@ final class ForwardedMessages {
                 || message.containsProperty(Message.HDR_ROUTE_TO_IDS);
     }
 
-    /** The Core API keeps the routing type of a received message, so the type yields to an address that lacks it. A new topic would
-     * drop the message, so a missing name is treated as for a message without a type.
+    /**
+     * The Core API keeps the routing type of a received message, so the type yields to an address that lacks it. A topic
+     * could drop the message, so it is preferred to a queue only if the application has set the type.
      */
     private @Nullable RoutingType reroute(Message message, @Nullable SimpleString address, RoutingType routing) {
-        if (address == null || routing == null) {
+        if (address == null
+                || routing == null
+                || (routing == RoutingType.MULTICAST && !InheritedRoutingType.isIn(message))) {
             return routing;
         }
+        var fallback = routing == RoutingType.ANYCAST ? routing : null;
         var name = CompositeAddress.extractAddressName(session.removePrefix(address));
         if (session.shardRules().isRemote(name)) {
             message.setRoutingType(null); // The owner then corrects the type.
-            return routing;
+            return fallback;
         }
         var known = server.getAddressInfo(name);
-        if (known == null && routing == RoutingType.MULTICAST) {
-            message.setRoutingType(null);
-            return null;
-        }
-        if (known == null || known.getRoutingTypes().size() != 1) {
-            return routing;
-        }
-        message.setRoutingType(known.getRoutingType());
-        return known.getRoutingType();
+        var type = known != null && known.getRoutingTypes().size() == 1 ? known.getRoutingType() : fallback;
+        message.setRoutingType(type);
+        return type;
     }
 
     private enum Sender {

@@ -146,6 +146,9 @@ public interface FeatureLevel {
     /** The level at which an envelope lets its owner drop the message where a local one would be dropped. */
     int FORWARDED_DROPS = 7;
 
+    /** The level at which an owner tells the shards that send to a name that its rules have changed. */
+    int RULE_CHANGES = 7;
+
     /** The level at which a paged message of a last-value queue is recorded as replaced. */
     int REPLACED_PAGED_VALUES = 7;
 

@@ -259,7 +259,7 @@ final class BatchDelivery {
         var queue = destination.queue();
         var rules = rulesOf(envelope, queue);
         try {
-            if (rules != null) {
+            if (rules != null && !envelope.isAdmitted()) {
                 BodySizeRule.check(rules, message);
             }
             if (!destination.isDirect()) {

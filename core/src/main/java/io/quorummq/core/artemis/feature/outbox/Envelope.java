@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param hops the {@link HopCount} before this envelope, which is stored only if it or a later field is set
  * @param connectionId the producer's connection, for {@code noLocal}, or an empty string; an AMQP message does not encode it
  * @param mayBeDropped false if the message was confirmed below level 7, with the promise that it waits or is dead-lettered
+ * @param isAdmitted whether the message was within the size limit of its queue when it was sent
  */
 @SuppressWarnings("EnumOrdinal") // ForwardMode documents that its order is stored.
 record Envelope(
@@ -46,7 +47,8 @@ record Envelope(
         EncodedMessage message,
         int hops,
         String connectionId,
-        boolean mayBeDropped) {
+        boolean mayBeDropped,
+        boolean isAdmitted) {
     private static final int HEADER_BYTES = 256;
     private static final int CONNECTION_ID_LENGTH_MAX = 16 << 10;
 
@@ -75,7 +77,8 @@ record Envelope(
                 EncodedMessage.referringTo(message),
                 HopCount.of(context.getTransaction()),
                 level.allows(FeatureLevel.FORWARDED_CONNECTION_ID) ? connectionIdOf(message) : "",
-                level.allows(FeatureLevel.FORWARDED_DROPS));
+                level.allows(FeatureLevel.FORWARDED_DROPS),
+                SendTarget.isAdmitted(message));
     }
 
     private static String connectionIdOf(Message message) {
@@ -107,7 +110,8 @@ record Envelope(
                 changed,
                 hops,
                 connectionId,
-                mayBeDropped);
+                mayBeDropped,
+                isAdmitted);
     }
 
     ForwardMode mode() {
@@ -149,6 +153,7 @@ record Envelope(
             }
             if (mayBeDropped) {
                 out.writeBoolean(true);
+                out.writeBoolean(isAdmitted);
             }
         });
     }
@@ -183,6 +188,7 @@ record Envelope(
                         EncodedMessage.readFrom(in),
                         in.available() > 0 ? in.readInt() : 0,
                         in.available() > 0 ? in.readUTF() : "",
+                        in.available() > 0 && in.readBoolean(),
                         in.available() > 0 && in.readBoolean()));
     }
 

@@ -7,6 +7,7 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,15 @@ public record SendTarget(
 
     /** Stands for a target about which nothing is known, and that therefore rejects nothing. */
     public static final SendTarget UNKNOWN = new SendTarget(State.OPEN, "", true, Optional.empty(), 0, false);
+
+    /** Notes that a message is within the owner's size limit, so that it is stored even if that is lowered before it arrives. */
+    public static void markAdmitted(Message message) {
+        message.setUserContext(SendTarget.class, true);
+    }
+
+    static boolean isAdmitted(Message message) {
+        return message.getUserContext(SendTarget.class) != null;
+    }
 
     public List<String> values() {
         return List.of(

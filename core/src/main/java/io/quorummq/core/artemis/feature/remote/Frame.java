@@ -26,7 +26,8 @@ sealed interface Frame {
         SEND_CHECK_BACKS,
         // These need feature level 7, and are sent for NO_CLIENT.
         MEASURE_BACKLOG,
-        FIND_DUPLICATE
+        FIND_DUPLICATE,
+        FORGET_TARGETS
     }
 
     /** The client of a request that needs no session, and that {@link OwnerQueries} answers. */

@@ -41,6 +41,7 @@ final class OwnerLink implements Link.Listener {
 
     private final RemoteContext context;
     private final Branches branches;
+    private final OwnerQueries queries;
     private final UnconvertibleMessageHandler unconvertible;
     private final Executor executor;
     private final Link link;
@@ -72,9 +73,11 @@ final class OwnerLink implements Link.Listener {
             Packet open,
             Executor executor,
             Branches branches,
+            OwnerQueries queries,
             UnconvertibleMessageHandler unconvertible) {
         this.context = context;
         this.branches = branches;
+        this.queries = queries;
         this.unconvertible = unconvertible;
         this.executor = executor;
         this.link = new Link(context, open.source(), open.id(), true, executor, this);
@@ -184,8 +187,7 @@ final class OwnerLink implements Link.Listener {
 
     private void answer(Frame.Request query) {
         try {
-            link.send(response(
-                    query.call(), new OwnerQueries(context).answer(query.operation(), query.arguments()), null));
+            link.send(response(query.call(), queries.answer(link.peer(), query.operation(), query.arguments()), null));
         } catch (Exception e) {
             link.send(response(query.call(), List.of(), e));
         }

@@ -43,6 +43,7 @@ public final class RemoteEngine implements EnginePart {
     private final RemoteClient.Shared shared;
     private final RemoteReplies replies;
     private final RemoteTargets targets;
+    private final RuleChanges changes;
     private final RemoteDuplicates duplicates;
     private final Map<Integer, OwnerLink> served = new ConcurrentHashMap<>();
     private final Map<ClientKey, RemoteNames> clients = new ConcurrentHashMap<>();
@@ -70,13 +71,14 @@ public final class RemoteEngine implements EnginePart {
                 new TransitFiles(
                         transitDirectory, () -> server.getStorageManager().generateID()));
         this.targets = new RemoteTargets(context, shared.links());
+        this.changes = new RuleChanges(context, shared.links());
         this.duplicates = new RemoteDuplicates(context, targets);
         this.replies = new RemoteReplies(context, new ReplyWindow(context, bytes / REPLY_PARTS));
     }
 
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(branches, decisions);
+        return List.of(branches, decisions, changes);
     }
 
     @Override
@@ -180,6 +182,10 @@ public final class RemoteEngine implements EnginePart {
         return new RemoteCheckBacks(context, shared.links());
     }
 
+    public RuleChanges ruleChanges() {
+        return changes;
+    }
+
     public Branches branches() {
         return branches;
     }
@@ -243,7 +249,8 @@ public final class RemoteEngine implements EnginePart {
             earlier.link().close();
         }
         var executor = earlier == null ? context.server().getExecutorFactory().getExecutor() : earlier.executor();
-        var owner = new OwnerLink(context, open, executor, branches, unconvertible);
+        var queries = new OwnerQueries(context, targets, changes);
+        var owner = new OwnerLink(context, open, executor, branches, queries, unconvertible);
         served.put(open.source(), owner);
         startChecks();
         return owner.link();

@@ -29,13 +29,13 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects the sends that the owner of a name would reject, by a recent copy of its rules. Only a copy that was fetched for
- * the send itself can reject it. A send waits for a slow owner. While the owner has no link, every send passes and
- * waits in its outbox.
+ * Rejects the sends that the owner of a name would reject, by a copy of its rules that lasts a second or until they
+ * {@linkplain RuleChanges change}. Only a copy that was fetched for the send itself can reject it. A send waits for a slow
+ * owner. While the owner has no link, every send passes and waits in its outbox.
  */
 final class RemoteTargets {
-    private static final int REMEMBERED_MAX = 10_000;
-    private static final Duration AGE_MAX = Duration.ofSeconds(1);
+    static final int REMEMBERED_MAX = 10_000;
+    static final Duration AGE_MAX = Duration.ofSeconds(1);
 
     /** A send that finds a copy of this age has it replaced in the background. */
     private static final Duration REFRESH_AGE = Duration.ofMillis(500);
@@ -49,15 +49,23 @@ final class RemoteTargets {
     private final ProxyLinks links;
 
     private final Map<SendTarget.Key, Copy> copies = BoundedMap.lru(REMEMBERED_MAX);
+    private final AtomicLong changes = new AtomicLong();
 
     /**
      * The owner's answer.
      *
+     * @param changes how many changes had been announced when the owner was asked
      * @param admitted counts the messages that have passed the check, and is shared with the later copies
      * @param arrived how many of those had left this shard when the owner was asked
      */
     private record Copy(
-            SendTarget target, long receivedNanos, AtomicLong admitted, long arrived, AtomicBoolean isRefreshing) {
+            SendTarget target,
+            boolean isAnswered,
+            long receivedNanos,
+            long changes,
+            AtomicLong admitted,
+            long arrived,
+            AtomicBoolean isRefreshing) {
         /** Returns the most messages of this shard that the owner's count may lack. */
         long pending() {
             return admitted.get() - arrived;
@@ -94,7 +102,15 @@ final class RemoteTargets {
         }
         if (message != null) {
             copy.admitted().incrementAndGet();
+            if (copy.isAnswered() && !OversizedMessagePlugin.isBridged(message)) {
+                SendTarget.markAdmitted(message);
+            }
         }
+    }
+
+    /** Also outdates the answers that are on their way. */
+    void forgetAll() {
+        changes.incrementAndGet();
     }
 
     Optional<SendRules> rulesOf(RemoteClient client, SendTarget.Key key) throws Exception {
@@ -130,8 +146,11 @@ final class RemoteTargets {
 
     private @Nullable Copy recent(SendTarget.Key key) {
         var copy = copies.get(key);
-        if (copy == null || copy.isOlderThan(AGE_MAX)) {
+        if (copy == null || copy.isOlderThan(AGE_MAX) || copy.changes() != changes.get()) {
             return null;
+        }
+        if (!copy.target().hasAddress() && !key.isMqtt()) {
+            return null; // Its creation depends on settings and permissions, whose changes are not announced.
         }
         if (copy.isOlderThan(REFRESH_AGE) && !copy.isRefreshing().getAndSet(true)) {
             BackgroundTasks.logFailure(fetch(key), "fetching the rules of " + key.address());
@@ -144,9 +163,11 @@ final class RemoteTargets {
         var earlier = copies.get(key);
         var admitted = earlier == null ? new AtomicLong() : earlier.admitted();
         var arrived = admitted.get() - context.outboxes().control().count(address);
+        var announced = changes.get();
         return ask(key.address(), Frame.Operation.DESCRIBE_TARGET, key.values()).thenApply(answer -> {
             var target = answer.map(SendTarget::parse).orElse(SendTarget.UNKNOWN);
-            var copy = new Copy(target, System.nanoTime(), admitted, arrived, new AtomicBoolean());
+            var copy = new Copy(
+                    target, answer.isPresent(), System.nanoTime(), announced, admitted, arrived, new AtomicBoolean());
             copies.put(key, copy);
             return copy;
         });

@@ -222,6 +222,7 @@ final class TopicCatalog {
         records.deleteTopic(topic.name().address());
         if (bindings.isEmpty()) {
             server.removeAddressInfo(address, null);
+            server.getStorageManager().waitOnOperations(); // Other shards learn of the deletion.
         } else {
             server.updateAddressInfo(address, EnumSet.of(RoutingType.ANYCAST));
         }

@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.feature.push.PushQueues;
+import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.rewind.RewindEngine;
 import io.quorummq.core.artemis.feature.topic.ArtemisTopics;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
@@ -337,7 +338,7 @@ public final class ArtemisBroker implements Broker {
             }
             var queue = gate(name);
             var created = new QueueRecord(name, QueueRecords.idOf(queue), attributes, true, now, now);
-            queue.apply(created);
+            apply(queue, created);
             return created;
         });
     }
@@ -351,10 +352,17 @@ public final class ArtemisBroker implements Broker {
             var modified = Instant.ofEpochMilli(context.now());
             var updated = new QueueRecord(queue.name(), queue.id(), attributes, true, queue.created(), modified);
             records.store(updated);
-            gate.apply(updated);
+            apply(gate, updated);
             rewinds().applyAttributes(gate);
             return updated;
         });
+    }
+
+    /** Returns when the attributes are also in effect for the producers of other shards. */
+    private void apply(GateQueue queue, QueueRecord record) throws Exception {
+        queue.apply(record);
+        context.part(RemoteEngine.class).ruleChanges().announce(queue);
+        server.getStorageManager().waitOnOperations();
     }
 
     @Override
@@ -370,6 +378,7 @@ public final class ArtemisBroker implements Broker {
     public CompletionStage<Void> delete(QueueRecord queue) {
         return control.call(() -> {
             new DeletionRules(server).deleteUnused(gate(queue.name()));
+            server.getStorageManager().waitOnOperations(); // Other shards learn of the deletion.
             return null;
         });
     }

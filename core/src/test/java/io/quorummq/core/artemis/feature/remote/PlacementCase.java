@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.remote;
 
+import static io.quorummq.core.artemis.engine.TestEngine.now;
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.eventually;
 import static io.quorummq.core.artemis.feature.remote.RemoteConsumersTest.texts;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +14,7 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.DeliveryMode;
@@ -65,6 +67,35 @@ final class PlacementCase {
         TOO_LARGE_IN_TRANSACTION(it -> {
             it.owner.create(it.name, TestQueueAttributes.maxMessageBytes(1024));
             it.attempt(() -> it.commit(it.message("fits"), it.message(LARGE)));
+        }),
+        LOWERED_SIZE_LIMIT(it -> {
+            var queue = it.owner.create(it.name, QueueAttributes.DEFAULT);
+            it.attempt(() -> it.send(LARGE));
+            now(it.owner.broker().update(queue, TestQueueAttributes.maxMessageBytes(1024)));
+            it.attempt(() -> it.send(LARGE));
+        }),
+        LIMIT_LOWERED_AFTER_SEND(it -> {
+            var queue = it.owner.create(it.name, QueueAttributes.DEFAULT);
+            var producer = it.transacted.createProducer(it.transacted.createQueue(it.name));
+            producer.send(it.message(LARGE));
+            it.transacted.createProducer(it.transacted.createQueue("DLQ")).close(); // A round trip.
+            now(it.owner.broker().update(queue, TestQueueAttributes.maxMessageBytes(1024)));
+            it.attempt(it.transacted::commit);
+        }),
+        RAISED_LIMITS(it -> {
+            var queue = it.owner.create(it.name, TestQueueAttributes.maxMessageBytes(1024));
+            it.attempt(() -> it.send(LARGE));
+            now(it.owner.broker().update(queue, QueueAttributes.DEFAULT));
+            it.attempt(() -> it.send(LARGE));
+        }),
+        DELETED_QUEUE(it -> {
+            var queue = it.owner.create(it.name, QueueAttributes.DEFAULT);
+            it.forbidAutoCreation();
+            var producer = it.producer();
+            it.attempt(() -> producer.send(it.message("deleted")));
+            it.awaitArrival(1);
+            now(it.owner.broker().delete(queue));
+            it.attempt(() -> producer.send(it.message("late")));
         }),
         FULL_QUEUE(it -> {
             it.owner.create(it.name, TestQueueAttributes.maxMessages(1));

@@ -27,6 +27,10 @@ final class QueuePlacementTest {
             FILTER_MISMATCH           | accepted accepted | stored=1
             TOO_LARGE                 | rejected accepted | stored=1
             TOO_LARGE_IN_TRANSACTION  | rejected          |
+            LOWERED_SIZE_LIMIT        | accepted rejected | stored=1
+            LIMIT_LOWERED_AFTER_SEND  | accepted          | stored=1
+            RAISED_LIMITS             | rejected accepted | stored=1
+            DELETED_QUEUE             | accepted rejected |
             FULL_QUEUE                | accepted rejected | stored=1
             DIVERT_BEYOND_LIMITS      | accepted accepted | stored=2
             MISSING_QUEUE             | rejected          |

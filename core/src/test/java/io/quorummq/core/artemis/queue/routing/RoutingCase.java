@@ -262,6 +262,7 @@ final class RoutingCase {
             }
         }
         owner.server().removeAddressInfo(SimpleString.of(target), null, true);
+        owner.server().getStorageManager().waitOnOperations(); // The response to a client would wait too.
     }
 
     private String prefixed() {

@@ -89,6 +89,17 @@ public final class QueueAddress {
         }
     }
 
+    /** Returns the routing type of a queue that is created for a message without one. */
+    public static RoutingType defaultTypeAt(ActiveMQServer server, SimpleString destination) {
+        var address = CompositeAddress.extractAddressName(destination);
+        var known = server.getAddressInfo(address);
+        return known == null || known.getRoutingTypes().isEmpty()
+                ? server.getAddressSettingsRepository()
+                        .getMatch(address.toString())
+                        .getDefaultAddressRoutingType()
+                : known.getRoutingType();
+    }
+
     /** Works like {@link #bindingsOf}, without the {@linkplain #isListener listeners} that the name does not single out. */
     public static List<Binding> targetsOf(ActiveMQServer server, SimpleString destination) {
         var address = CompositeAddress.extractAddressName(destination);

@@ -87,11 +87,20 @@ record DestinationResolver(
             throw NotStoredException.permanent(
                     "the " + (routing == RoutingType.MULTICAST ? "topic" : "queue") + " does not exist");
         }
+        if (request.mark().mode().isClient()
+                && namesForeignQueue(address)
+                && QueueAddress.bindingsOf(server, address).isEmpty()) {
+            throw NotStoredException.permanent("the name is used by a queue of another address");
+        }
         var needsQueue = CompositeAddress.isFullyQualified(address)
                 ? server.locateQueue(CompositeAddress.extractQueueName(address)) == null
                 : routing == RoutingType.ANYCAST && !hasQueue(address);
         if (needsQueue || known == null) {
-            autoCreate(request, routing, known, needsQueue);
+            autoCreate(
+                    request,
+                    routing != null ? routing : QueueAddress.defaultTypeAt(server, address),
+                    known,
+                    needsQueue);
         }
         return at(address, routing);
     }
@@ -99,13 +108,7 @@ record DestinationResolver(
     private @Nullable RoutingType routingOf(Request request, @Nullable AddressInfo known) {
         var type = request.routing().type();
         if (known == null || known.getRoutingTypes().isEmpty()) {
-            // A new topic would drop the message.
-            var isGuessedTopic = type == RoutingType.MULTICAST
-                    && !request.routing().isStated()
-                    && request.mark().mode() == ForwardMode.CLIENT;
-            return type != null && !isGuessedTopic
-                    ? type
-                    : settingsOf(request.address()).getDefaultAddressRoutingType();
+            return type != null ? type : QueueAddress.defaultTypeAt(server, request.address());
         }
         var isWrongGuess = !request.routing().isStated()
                 && type != null
@@ -121,15 +124,13 @@ record DestinationResolver(
                         : binding.isExclusive());
     }
 
-    private void autoCreate(
-            Request request, @Nullable RoutingType routing, @Nullable AddressInfo known, boolean needsQueue)
+    private void autoCreate(Request request, RoutingType routing, @Nullable AddressInfo known, boolean needsQueue)
             throws Exception {
         var name = CompositeAddress.extractAddressName(request.address());
         var settings = settingsOf(name);
         var user = request.mark().user();
         var missing = "the " + (needsQueue ? "queue" : "address") + " does not exist";
-        var needsAddress =
-                known == null || (routing != null && !known.getRoutingTypes().contains(routing));
+        var needsAddress = known == null || !known.getRoutingTypes().contains(routing);
         if (user.isEmpty()
                 || (needsAddress && !settings.isAutoCreateAddresses())
                 || (needsQueue && !settings.isAutoCreateQueues())) {

@@ -4,23 +4,40 @@ package io.quorummq.core.artemis.protocol.session;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the missing queue for a core message without a routing type, or rejects the message. Artemis does this only
  * for messages with a routing type, and confirms and drops the others. The JMS client of Artemis 1.x never sets one,
  * and states the kind of destination in a prefix of its name.
  */
-record MissingQueuePolicy(ActiveMQServer server, ServerSession session) {
+record MissingQueuePolicy(ActiveMQServer server, TenantSession session) {
+    /** The queue of a qualified name is required whatever the routing type, and whatever else its address has. */
+    void require(SimpleString destination, @Nullable RoutingType routing) throws Exception {
+        if (CompositeAddress.isFullyQualified(destination)
+                && server.locateQueue(CompositeAddress.extractQueueName(
+                                session.names().queue(destination)))
+                        == null) {
+            var type = routing != null ? routing : QueueAddress.defaultTypeAt(server, destination);
+            if (session.checkAutoCreate(QueueConfiguration.of(destination).setRoutingType(type))
+                    == AutoCreateResult.NOT_FOUND) {
+                reject(destination);
+            }
+        } else if (routing == null) {
+            requireQueue(destination);
+        }
+    }
+
     /** Does nothing for a topic, or if another queue or a divert takes the message. A listener is no substitute. */
-    void requireQueue(SimpleString destination) throws Exception {
+    private void requireQueue(SimpleString destination) throws Exception {
         var address = CompositeAddress.extractAddressName(destination);
         if (!lacksQueue(address)) {
             return;
@@ -28,8 +45,14 @@ record MissingQueuePolicy(ActiveMQServer server, ServerSession session) {
         if (!address.startsWith(PacketImpl.OLD_TEMP_QUEUE_PREFIX)) {
             session.checkAutoCreate(QueueConfiguration.of(destination).setRoutingType(RoutingType.ANYCAST));
         }
-        var settings = server.getAddressSettingsRepository().getMatch(address.toString());
-        if (lacksQueue(address) && !settings.isSendToDLAOnNoRoute()) {
+        if (lacksQueue(address)) {
+            reject(destination);
+        }
+    }
+
+    private void reject(SimpleString destination) throws ActiveMQNonExistentQueueException {
+        var address = CompositeAddress.extractAddressName(destination).toString();
+        if (!server.getAddressSettingsRepository().getMatch(address).isSendToDLAOnNoRoute()) {
             throw new ActiveMQNonExistentQueueException(
                     "queue " + destination + " does not exist and cannot be created automatically");
         }

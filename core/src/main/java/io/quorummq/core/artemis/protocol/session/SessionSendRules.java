@@ -152,10 +152,8 @@ record SessionSendRules(
                 return Optional.empty();
             }
             checkDestination(bare, isHalf);
-            if (usage.isCore()
-                    && session.getRoutingTypeFromPrefix(named, routing) == null
-                    && !shardRules.isRemote(bare)) {
-                new MissingQueuePolicy(server, session).requireQueue(bare);
+            if (usage.isCore() && !shardRules.isRemote(bare)) {
+                new MissingQueuePolicy(server, session).require(bare, session.getRoutingTypeFromPrefix(named, routing));
             }
         } catch (ActiveMQException rejection) {
             throw failTransaction(tx, rejection);

@@ -184,7 +184,7 @@ public final class QueueLookup {
         var namesake = queueNamed(address).orElse(null);
         if (namesake != null
                 && !isAt(address, namesake)
-                && RoutingTypes.of(message) != RoutingType.MULTICAST
+                && (CompositeAddress.isFullyQualified(address) || RoutingTypes.of(message) != RoutingType.MULTICAST)
                 && bindings(address).isEmpty()) {
             throw nameTaken(address, namesake);
         }

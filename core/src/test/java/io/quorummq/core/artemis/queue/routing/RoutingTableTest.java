@@ -53,7 +53,7 @@ final class RoutingTableTest {
             origin             READY      MISSING    DISABLED   FILTERED   PURGING    FULL_DROP  FULL_FAIL  EMPTY_TOPIC
             CORE               stored     rejected   -disabled  -filter    -purged    -full      rejected   -nobody
             CORE_PREFIX        stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
-            CORE_QUALIFIED     stored     rejected   -disabled  -filter    -purged    -full      rejected   dead
+            CORE_QUALIFIED     stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
             CORE_WRONG_QUEUE   dead       rejected   dead       dead       dead       dead       dead|rejected rejected
             JMS                stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
             JMS_PREFIX         stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
@@ -69,7 +69,7 @@ final class RoutingTableTest {
             STOMP              stored     rejected   -disabled  -filter    -purged    -full      rejected   -nobody
             STOMP_PREFIX       stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
             STOMP_QUALIFIED    stored     rejected   -disabled  -filter    -purged    -full      rejected   rejected
-            STOMP_WRONG_QUEUE  dead       rejected   dead       dead       dead       dead       dead       dead
+            STOMP_WRONG_QUEUE  dead       rejected   dead       dead       dead       dead       dead       rejected
             MQTT               stored     -nobody    -disabled  -filter    -purged    -full      rejected   -nobody
             MQTT_WILL          stored     -nobody    -disabled  -filter    -purged    -full      -full      -nobody
             HTTP_SEND          stored     rejected   rejected   rejected   rejected   -full      rejected   rejected
@@ -98,14 +98,12 @@ final class RoutingTableTest {
 
     /**
      * All results that differ if the target is on another shard; the others are marked with {@code =}. A message that is in an
-     * outbox cannot be rejected or kept any more. An AMQP link may still have the owner's rules from the moment it was opened.
+     * outbox cannot be rejected or kept any more. An AMQP link may still count on the room that the address had when it opened.
      */
     private static final String OTHER_SHARD = """
             origin             READY  MISSING        DISABLED  FILTERED  PURGING  FULL_DROP  FULL_FAIL       EMPTY_TOPIC
-            AMQP               =      rejected|dead  =         =         =        =          rejected|waits  rejected|dead
-            AMQP_PREFIX        =      rejected|dead  =         =         =        =          rejected|waits  rejected|dead
-            CORE_QUALIFIED     =      =              =         =         =        =          =               rejected
-            CORE_WRONG_QUEUE   =      =              =         =         =        =          =               dead
+            AMQP               =      =              =         =         =        =          rejected|waits  =
+            AMQP_PREFIX        =      =              =         =         =        =          rejected|waits  =
             HTTP_PUBLISH       =      =              =         =         =        =          waits           =
             CORE_PUBLISH       =      =              =         =         =        =          waits           =
             EXCLUSIVE_DIVERT   =      =              =         =         =        =          waits           =

@@ -30,6 +30,7 @@ public final class ConvertingCallback implements SessionCallback {
     private final InstantSource clock;
     private final DeliveryConverter form;
     private final OrderlyRelease orderly;
+    private final InheritedRoutingType routingType;
     private final BrowserEndMarkers browserEnds = new BrowserEndMarkers();
 
     /**
@@ -53,6 +54,7 @@ public final class ConvertingCallback implements SessionCallback {
         this.session = session;
         this.setAside = setAside;
         this.attempts = attempts;
+        this.routingType = new InheritedRoutingType(session, attempts::usesCoreApi);
         this.orderly = new OrderlyRelease(session, conversions.transport());
         this.form =
                 session instanceof AMQPSessionCallback ? new AmqpDeliveryConverter() : new CoreDeliveryConverter(ids);
@@ -91,8 +93,8 @@ public final class ConvertingCallback implements SessionCallback {
     private int send(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
         MessageReference shown;
         try {
-            var converted =
-                    protocol.adapt(stored, form.of(stored, consumer), consumer, deliveryCount > ref.getDeliveryCount());
+            var marked = routingType.mark(stored, form.of(stored, consumer), consumer);
+            var converted = protocol.adapt(stored, marked, consumer, deliveryCount > ref.getDeliveryCount());
             shown = protocol.prepare(RedeliveredReference.showing(ref, stored, converted, deliveryCount), consumer);
         } catch (Exception | StackOverflowError e) {
             setAside.handleUnconvertible(consumer, ref, e);
@@ -120,7 +122,7 @@ public final class ConvertingCallback implements SessionCallback {
         noteDeliveryTime(stored, consumer);
         var head = CoreMessageCopier.withoutFalseMarks(stored, CoreMessageCopier::head);
         var size = session.sendLargeMessage(
-                convertedReference(ref, stored, DeliveryModes.head(head)),
+                convertedReference(ref, stored, routingType.mark(stored, DeliveryModes.head(head), consumer)),
                 consumer,
                 bodySize,
                 attempts.shownCount(ref, consumer, deliveryCount));

@@ -530,10 +530,6 @@ class CmqCommandSupportTest {
                 + "\"firstDequeueTime\":2,\"nextVisibleTime\":3,\"dequeueCount\":1}";
     }
 
-    private static String fifty() {
-        return "{\"queueId\":\"queue-o\",\"queueName\":\"orders\"},".repeat(50).replaceAll(",$", "");
-    }
-
     private int run(FakeCmqServer server, Map<String, String> environment, String input, String... arguments) {
         return run(server.endpoint().toString(), environment, input, arguments);
     }

@@ -45,7 +45,6 @@ public final class ClientHistory {
     private final AtomicLong deleted = new AtomicLong();
     private final Set<String> unretained = ConcurrentHashMap.newKeySet();
     private volatile long backup = NEVER;
-    private volatile Predicate<String> distrusted = client -> false;
 
     /** Creates a history that takes all times from the given monotonic clock. */
     public ClientHistory(LongSupplier nanoTime) {
@@ -197,18 +196,8 @@ public final class ClientHistory {
     /** Records that the delete was acknowledged. Requests that begin from now on must not receive the messages. */
     public void deleted(String by, Collection<String> names) {
         var now = now();
-        if (!distrusted.test(by)) {
-            names.forEach(name -> lives.find(name).ifPresent(life -> life.deleted(name, by, now)));
-        }
+        names.forEach(name -> lives.find(name).ifPresent(life -> life.deleted(name, by, now)));
         deleted.addAndGet(names.size());
-    }
-
-    /**
-     * Treats the outcome of these clients' deletes as unknown until the next call, even if they are acknowledged. This
-     * is for a known defect of an earlier release in the cluster.
-     */
-    public void distrustDeletesOf(Predicate<String> clientNames) {
-        distrusted = clientNames;
     }
 
     /**

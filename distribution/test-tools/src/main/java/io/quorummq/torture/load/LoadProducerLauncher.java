@@ -55,15 +55,12 @@ final class LoadProducerLauncher {
     }
 
     /** Starts the producers for all queues. */
-    void start(boolean hasHalfMessages) {
-        if (hasHalfMessages) {
-            var name = "half." + names.run();
-            var length = settings.bodyLength();
-            regulars.start(
-                    name,
-                    new HalfMessageSender(
-                            name, clients.caller(), length, pace, regulars, witness, random(), halfMessages));
-        }
+    void start() {
+        var name = "half." + names.run();
+        var length = settings.bodyLength();
+        regulars.start(
+                name,
+                new HalfMessageSender(name, clients.caller(), length, pace, regulars, witness, random(), halfMessages));
         var delayed = new SendMix(0, 20, 0, false, 8, settings.delaySecondsMin(), settings.delaySecondsMax());
         for (var protocol : LoadProtocol.values()) {
             for (int n = 1; n <= settings.sendersPerProtocol(); n++) {

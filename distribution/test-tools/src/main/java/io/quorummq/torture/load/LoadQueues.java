@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-import io.quorummq.cmqclient.CmqErrorResponseException;
-import io.quorummq.core.CmqError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,20 +71,9 @@ final class LoadQueues {
         counted.add(GROUPED);
     }
 
-    /**
-     * Enables half messages on the shared queue and returns whether that succeeded. It fails while the cluster has
-     * nodes of the first release.
-     */
-    boolean allowHalfMessages() throws Exception {
-        try {
-            caller.callIdempotent(cmq -> cmq.setQueueAttributes(
-                    SHARED, Map.of("transaction", "1", "firstQueryInterval", "1", "maxQueryCount", "1000")));
-        } catch (CmqErrorResponseException rejection) {
-            if (rejection.moduleCode() != CmqError.PARAMETERS_ERROR.moduleCode()) {
-                throw rejection;
-            }
-        }
-        return caller.call(cmq -> cmq.queueAttributes(SHARED)).members().containsKey("transaction");
+    void allowHalfMessages() throws Exception {
+        caller.callIdempotent(cmq -> cmq.setQueueAttributes(
+                SHARED, Map.of("transaction", "1", "firstQueryInterval", "1", "maxQueryCount", "1000")));
     }
 
     /** Returns the visible, leased and delayed message counts of each non-empty queue. */

@@ -118,7 +118,8 @@ public final class TortureLoad implements AutoCloseable {
     public void start() throws Exception {
         queues.create();
         if (settings.outlets().hasQueues()) {
-            senders.start(queues.allowHalfMessages());
+            queues.allowHalfMessages();
+            senders.start();
         }
         startConsumers();
         senders.publish();

@@ -231,25 +231,6 @@ final class ClientHistoryTest extends HistoryScenario {
     }
 
     @Test
-    void redeliveryIsAllowedOnlyAfterADistrustedDelete() {
-        send("a-0");
-        send("a-1");
-        history.distrustDeletesOf("x"::equals);
-        pull("x", "a-0");
-        delete("x", "a-0");
-        pull("y", "a-1");
-        delete("y", "a-1");
-        advanceClock(LEASE);
-
-        for (var name : List.of("a-0", "a-1")) {
-            pull("z", name);
-            delete("z", name);
-        }
-
-        assertViolated(GuaranteeViolation.UNDONE, "a-1");
-    }
-
-    @Test
     void receiveRequestedBeforeDeleteMayCompleteAfterIt() {
         send("a-0");
         var asked = history.now();

@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -32,7 +34,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     /** The owning connection, or null for a prepared transaction that was loaded from the journal. */
     private final @Nullable ConnectionUsage owner;
 
-    private final Object workLock = new Object();
+    private final Lock workLock = new ReentrantLock();
     private final Map<ServerConsumer, UncommittedAcks> consumers = new ConcurrentHashMap<>(1);
     private volatile @Nullable LimitExceededException failure;
     private volatile boolean isEnded;
@@ -68,15 +70,28 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     }
 
     /**
-     * Runs a send or an acknowledgement. The transaction cannot be rolled back for exceeding a limit while the work
-     * runs.
+     * Begins a send or an acknowledgement. The transaction cannot be rolled back for exceeding a limit until this thread
+     * calls {@link #endWork}.
      */
+    @SuppressWarnings("LockNotBeforeTry")
+    public void beginWork() {
+        workLock.lock();
+        if (isCompleting) {
+            isCompleting = false; // The attempt has failed and left the transaction open.
+        }
+    }
+
+    public void endWork() {
+        workLock.unlock();
+    }
+
+    /** Runs an acknowledgement between {@link #beginWork} and {@link #endWork}. */
     public <T> T perform(Callable<T> work) throws Exception {
-        synchronized (workLock) {
-            if (isCompleting) {
-                isCompleting = false; // The attempt has failed and left the transaction open.
-            }
+        beginWork();
+        try {
             return work.call();
+        } finally {
+            endWork();
         }
     }
 
@@ -143,8 +158,11 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     private void rollBackLater() {
         if (tx instanceof ProtonTransactionImpl) {
             server.getThreadPool().execute(() -> {
-                synchronized (workLock) {
+                workLock.lock();
+                try {
                     executor().execute(this::rollBack);
+                } finally {
+                    workLock.unlock();
                 }
             });
         } else {
@@ -173,8 +191,11 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     private void rollBack() {
         try {
             stopConsumers();
-            synchronized (workLock) {
+            workLock.lock();
+            try {
                 EarlyRollback.perform(server, tx);
+            } finally {
+                workLock.unlock();
             }
         } catch (Exception e) {
             LOG.warn(

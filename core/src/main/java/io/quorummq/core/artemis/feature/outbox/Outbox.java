@@ -19,7 +19,6 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
-import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
@@ -114,15 +113,17 @@ final class Outbox {
             message.setAddress(queue.getAddress());
             message.setDurable(true);
             message.setTimestamp(nowMillis);
-            IncomingBody.Router router = whole -> {
-                MessageRouter.of(server).append(whole, List.of(queue), tx);
-                return RoutingStatus.OK;
-            };
             if (isInline) {
                 writeBody(envelope, message);
-                router.route(LargeServerMessageImpl.checkLargeMessage(message, storage));
-            } else {
-                IncomingBody.routeAsLarge(storage, message, envelope::writeTo, router);
+            }
+            var whole = isInline
+                    ? LargeServerMessageImpl.checkLargeMessage(message, storage)
+                    : IncomingBody.toLarge(storage, message, envelope::writeTo);
+            try {
+                MessageRouter.of(server).append(whole, List.of(queue), tx);
+            } catch (Exception e) {
+                IncomingBody.discard(message, whole);
+                throw e;
             }
         } catch (IOException e) {
             throw new ActiveMQIOErrorException(

@@ -12,11 +12,12 @@ import java.util.Arrays;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
-import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
 import org.apache.activemq.artemis.core.protocol.stomp.StompFrame;
-import org.apache.activemq.artemis.core.protocol.stomp.VersionedStompFrameHandler;
+import org.apache.activemq.artemis.core.server.CoreLargeServerMessage;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.DataConstants;
 import org.jspecify.annotations.Nullable;
 
@@ -25,26 +26,20 @@ import org.jspecify.annotations.Nullable;
  * converts only the rest of the message.
  */
 public final class IncomingBody {
-    private static final ThreadLocal<byte @Nullable []> STOMP_BODY = new ThreadLocal<>();
-
     private IncomingBody() {}
 
-    /** Lets Artemis handle a SEND frame, and keeps a large body for {@link #route}. */
-    public static @Nullable StompFrame send(StompFrame frame, VersionedStompFrameHandler artemis) {
+    /** Removes a large body from a SEND frame and returns it for its {@link Keeper}. Returns null for a small one. */
+    public static byte @Nullable [] detach(StompFrame frame) {
         var body = frame.getBodyAsBytes();
-        if (body != null && body.length > OpenWire.INLINE_BODY_BYTES_MAX) {
-            STOMP_BODY.set(body);
-            frame.setBody("");
+        if (body == null || body.length <= OpenWire.INLINE_BODY_BYTES_MAX) {
+            return null;
         }
-        try {
-            return artemis.onSend(frame);
-        } finally {
-            STOMP_BODY.remove();
-        }
+        frame.setBody("");
+        return body;
     }
 
-    /** Passes a message of any protocol to the router, with its body if that was kept from Artemis. */
-    public static RoutingStatus route(ServerSessionImpl session, Message head, Router router) throws Exception {
+    /** Returns the message of any protocol as it is to be routed, with its body if that was kept from Artemis. */
+    public static Message complete(ServerSessionImpl session, Message head) throws Exception {
         var protocol = session.getRemotingConnection().getProtocolName();
         if (OpenWire.PROTOCOL.equals(protocol) || "STOMP".equals(protocol)) {
             // These describe the encoding of a core client. A client that copies them from a delivery sends a plain
@@ -54,47 +49,56 @@ public final class IncomingBody {
                 head.removeProperty(Message.HDR_LARGE_BODY_SIZE);
             }
         }
-        var content = contentOf(head, protocol);
+        var content = contentOf(head, session.getRemotingConnection());
         if (content == null) {
-            return router.route(CopyableAmqpMessage.adopt(head));
+            return CopyableAmqpMessage.adopt(head);
         }
 
         try {
-            return routeAsLarge(session.getStorageManager(), head, file -> BodyEncoder.encode(file, content), router);
+            return toLarge(session.getStorageManager(), head, file -> BodyEncoder.encode(file, content));
         } catch (IOException e) {
             if (!(e.getCause() instanceof ActiveMQAddressFullException diskFull)) {
                 throw e;
             }
             DiscardedBody.mark(head, diskFull);
-            return router.route(head);
+            return head;
         }
     }
 
-    /** Writes the body to the file of a new large message, and passes that to the router. */
-    public static RoutingStatus routeAsLarge(StorageManager storage, Message head, Body body, Router router)
-            throws Exception {
+    /** Deletes the file that {@link #complete} has written for a rejected message. Its protocol knows only the head. */
+    public static void discard(Message head, Message completed) throws Exception {
+        if (completed != head && completed instanceof CoreLargeServerMessage large) {
+            large.deleteFile();
+        }
+    }
+
+    /** Returns a new large message, whose file has the body. */
+    public static Message toLarge(StorageManager storage, Message head, Body body) throws Exception {
         var large = storage.createCoreLargeMessage(storage.generateID(), head);
         try {
             try (var file = new BufferedOutputStream(new FileOutput(large), BodyPieces.PIECE_BYTES)) {
                 body.writeTo(file);
             }
             large.toMessage().putLongProperty(Message.HDR_LARGE_BODY_SIZE, StoredBody.length(large.toMessage()));
-            return router.route(large.toMessage());
+            return large.toMessage();
         } catch (Exception e) {
             large.deleteFile();
             throw e;
         }
     }
 
-    private static BodyEncoder.@Nullable Content contentOf(Message head, String protocol) {
-        if (OpenWire.PROTOCOL.equals(protocol) && head.removeProperty(OpenWire.RAW_BODY) instanceof byte[] body) {
+    private static BodyEncoder.@Nullable Content contentOf(Message head, RemotingConnection connection) {
+        if (OpenWire.PROTOCOL.equals(connection.getProtocolName())
+                && head.removeProperty(OpenWire.RAW_BODY) instanceof byte[] body) {
             var isCompressed = Boolean.TRUE.equals(head.removeProperty(OpenWire.COMPRESSED));
             if (isCompressed) {
                 head.putBooleanProperty(OpenWire.COMPRESSED, true); // OpenWire consumers get it compressed again.
             }
             return out -> writeOpenWire(head.toCore().getType(), body, isCompressed, out);
         }
-        var body = "STOMP".equals(protocol) ? STOMP_BODY.get() : null;
+        var body = connection instanceof StompConnection stomp && stomp.getFrameHandler() instanceof Keeper keeper
+                ? keeper.detachedBody()
+                : null;
         return body == null ? null : out -> writeStomp(head.toCore().getType(), body, out);
     }
 
@@ -133,9 +137,10 @@ public final class IncomingBody {
         void writeTo(OutputStream file) throws IOException;
     }
 
-    /** Routes a complete message. */
-    public interface Router {
-        RoutingStatus route(Message message) throws Exception;
+    /** The frame handler of a STOMP connection. */
+    public interface Keeper {
+        /** Returns what {@link #detach} has removed from the frame that Artemis is handling. */
+        byte @Nullable [] detachedBody();
     }
 
     private static final class FileOutput extends OutputStream {

@@ -517,18 +517,19 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             return sendRules.rejectUncounted(tx, message, tooMany);
         }
         var type = forwarded.clean(message, address, routing);
-        IncomingBody.Router router =
-                whole -> route(tx, address, type, whole, direct, sender, noAutoCreateQueue, context);
         if (tx == null || autoCommitSends) {
-            return IncomingBody.route(this, message, router);
+            return route(tx, address, type, message, direct, sender, noAutoCreateQueue, context);
         }
         var open = track(tx);
-        return open.perform(() -> {
+        open.beginWork();
+        try {
             var failure = open.failure();
             return failure.isPresent()
                     ? sendRules.discard(message, failure.get())
-                    : IncomingBody.route(this, message, router);
-        });
+                    : route(tx, address, type, message, direct, sender, noAutoCreateQueue, context);
+        } finally {
+            open.endWork();
+        }
     }
 
     @SuppressWarnings("try") // The body is held but not otherwise referenced.
@@ -536,12 +537,13 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             @Nullable Transaction tx,
             @Nullable SimpleString address,
             @Nullable RoutingType routing,
-            Message message,
+            Message received,
             boolean direct,
             String sender,
             boolean noAutoCreateQueue,
             RoutingContext settings)
             throws Exception {
+        var message = IncomingBody.complete(this, received);
         try (var body = HeldBody.of(message)) {
             try {
                 var to = sendRules.begin(tx, address, routing, message, settings);
@@ -552,6 +554,9 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             } catch (Exception rejection) {
                 return sendRules.fail(tx, address, message, rejection);
             }
+        } catch (Exception unsettled) {
+            IncomingBody.discard(received, message);
+            throw unsettled;
         }
     }
 

@@ -31,6 +31,7 @@ final class StompClientState {
     private final StompAckHandler acknowledgements;
     private final StompSubscriptions subscriptions;
     private final StompMessageFrameFactory frames;
+    private byte @Nullable [] detachedBody;
 
     StompClientState(
             StompConnection connection,
@@ -93,7 +94,13 @@ final class StompClientState {
         }
         AddedFields.removeFromFrame(request.getHeadersMap());
         destinations.prepareSend(request);
-        var error = IncomingBody.send(request, artemis);
+        StompFrame error;
+        detachedBody = IncomingBody.detach(request);
+        try {
+            error = artemis.onSend(request);
+        } finally {
+            detachedBody = null;
+        }
         var rejection = error == null
                 ? Optional.<ActiveMQException>empty()
                 : limits.of(connection).takeRejectedSend();
@@ -102,6 +109,10 @@ final class StompClientState {
                     connection, String.valueOf(rejection.get().getMessage()));
         }
         return error;
+    }
+
+    byte @Nullable [] detachedBody() {
+        return detachedBody;
     }
 
     /** Handles an ACK or a NACK frame. */

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.protocol.stomp;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.message.convert.EncodingFailures;
+import io.quorummq.core.artemis.message.convert.IncomingBody;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.Objects;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Handles the frames of one STOMP connection by wrapping Artemis' handler for the negotiated version. It is called on
  * the executor of the connection's input.
  */
-final class StompFrameHandler extends VersionedStompFrameHandler {
+final class StompFrameHandler extends VersionedStompFrameHandler implements IncomingBody.Keeper {
     /** Lets a client finish writing an oversized frame. Closing earlier would reset the connection before it has read the error. */
     private static final Duration CLOSE_DELAY = Duration.ofSeconds(5);
 
@@ -202,6 +203,12 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
     @Override
     public @Nullable StompFrame onSend(StompFrame request) {
         return respond(current -> current.send(request));
+    }
+
+    @Override
+    public byte @Nullable [] detachedBody() {
+        var current = client;
+        return current == null ? null : current.detachedBody();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.api.RestApi;
@@ -45,7 +46,8 @@ final class ApiHandler extends Handler.Abstract {
             + "/openapi.json describes, and the CMQ API.\nThe web console is at /console/ on the admin port, 9090 by default.\n";
 
     private final CmqRequestHandler cmq;
-    private final RestDispatcher rest;
+    private final RestApi rest;
+    private final RestDispatcher resources;
     private final RequestRouter requests;
     private final JsonResponseCodec answers;
     private final RequestBody.BodyLimits bounds;
@@ -54,13 +56,14 @@ final class ApiHandler extends Handler.Abstract {
 
     ApiHandler(
             CmqRequestHandler cmq,
-            RestDispatcher rest,
+            RestApi rest,
             RequestRouter requests,
             JsonResponseCodec answers,
             RestSettings settings,
             Scheduler scheduler) {
         this.cmq = cmq;
         this.rest = rest;
+        this.resources = new RestDispatcher(rest);
         this.requests = requests;
         this.answers = answers;
         this.bounds = new RequestBody.BodyLimits(settings);
@@ -140,7 +143,7 @@ final class ApiHandler extends Handler.Abstract {
                 request,
                 response,
                 callback,
-                login -> (body, end) -> rest.dispatch(request, login, body, timed(request, response), end));
+                login -> (body, end) -> resources.dispatch(request, login, body, timed(request, response), end));
     }
 
     /** Reads the body only after the request has been authenticated by its headers. */
@@ -149,11 +152,19 @@ final class ApiHandler extends Handler.Abstract {
             Response response,
             Callback callback,
             Function<RestApi.Login, BiConsumer<byte[], Callback>> serve) {
-        rest.admit(
-                request,
-                response,
-                discardingBody(request, callback),
-                login -> readBody(request, response, callback, !login.account().isEmpty(), serve.apply(login)));
+        var afterRejection = discardingBody(request, callback);
+        try {
+            var served = rest.admit(request, response, afterRejection)
+                    .thenAccept(admitted -> admitted.ifPresent(login -> readBody(
+                            request, response, callback, !login.account().isEmpty(), serve.apply(login))));
+            BackgroundTasks.whenDone(served, (done, bug) -> {
+                if (bug != null) {
+                    Response.writeError(request, response, afterRejection, FutureFailure.cause(bug));
+                }
+            });
+        } catch (RuntimeException | Error bug) {
+            Response.writeError(request, response, afterRejection, bug);
+        }
     }
 
     /** Returns the callback for a response that is sent before the body has been read. */

@@ -90,8 +90,7 @@ public final class CmqHttpServer implements AutoCloseable {
         var cmq = new CmqRequestHandler(
                 requests, authentication, answers, routes, new V3RequestHandler(requests, credentials, clock));
         this.rest = new RestApi(settings, requests, credentials, clock, new SecureRandom());
-        server.setHandler(
-                new ApiHandler(cmq, new RestDispatcher(rest), requests, answers, settings, server.getScheduler()));
+        server.setHandler(new ApiHandler(cmq, rest, requests, answers, settings, server.getScheduler()));
         server.setErrorHandler(new HttpErrorHandler(rest));
     }
 

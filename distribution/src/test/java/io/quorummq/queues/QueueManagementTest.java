@@ -256,7 +256,7 @@ final class QueueManagementTest {
     }
 
     @Test
-    void auditLogRecordsPurgeOverEitherProtocolInOneLine() {
+    void auditLogRecordsDeletionsOverEitherProtocolInOneLine() {
         var log = new StringWriter();
         var appender =
                 WriterAppender.newBuilder().setName("audit").setTarget(log).build();
@@ -283,6 +283,8 @@ final class QueueManagementTest {
                     .setProperty("_AMQ_OperationName", "removeAllMessages")
                     .send(jms.createQueue("activemq.management"), "[]");
             jms.commit();
+            jms.createSharedDurableConsumer(jms.createTopic("audited"), "left").close();
+            jms.unsubscribe("left");
         } finally {
             logger.removeAppender(appender);
         }
@@ -298,7 +300,8 @@ final class QueueManagementTest {
                         ADMIN
                                 + ": Subscribe subscriptionName=padded topicName=audited endpoint=sink protocol=queue a=...",
                         ADMIN + ": UnbindDeadLetterQueue queueName=sink",
-                        ADMIN + ": removeAllMessages on queue.com.seen by activemq.management");
+                        ADMIN + ": removeAllMessages on queue.com.seen by activemq.management",
+                        ADMIN + ": deleted queue left");
     }
 
     @ParameterizedTest

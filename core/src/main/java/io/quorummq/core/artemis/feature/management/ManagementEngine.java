@@ -14,6 +14,7 @@ import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.TopicBroker;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -22,6 +23,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 
 /**
@@ -34,6 +36,7 @@ public final class ManagementEngine implements SendStep.Provider, ActiveMQServer
     private final CallerPermissions permissions;
     private final MessageTransferService transfers;
     private final DeadLetterCounter census;
+    private final ClientAudit audit;
     private final MoveRegistry moves = new MoveRegistry();
     private final LongSupplier nanoTime;
 
@@ -52,6 +55,7 @@ public final class ManagementEngine implements SendStep.Provider, ActiveMQServer
                 policy,
                 (account, address, message) -> context.part(PluginEngine.class).apply(account, address, message),
                 context.clock());
+        this.audit = new ClientAudit(server.getConfiguration().getManagementAddress());
         this.census = new DeadLetterCounter(server, context.queues(), nanoTime);
     }
 
@@ -82,8 +86,13 @@ public final class ManagementEngine implements SendStep.Provider, ActiveMQServer
     }
 
     @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(this, audit);
+    }
+
+    @Override
     public SendStep sendStep() {
-        return new ClientAudit(server.getConfiguration().getManagementAddress());
+        return audit;
     }
 
     @Override

@@ -11,26 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Signs CMQ HTTP requests and verifies their signatures.
- *
- * <p>One instance serves all threads. It caches one {@link Mac} per thread and signature method and reinitializes it
- * when the key changes, because creating one costs more than using it.
- */
+/** Signs CMQ HTTP requests and verifies their signatures. One instance serves all threads. */
 public final class HttpSignature {
     private static final OmittedValues[] VARIANTS = OmittedValues.values();
-
-    private final ThreadLocal<EnumMap<SignatureMethod, KeyedMac>> macs =
-            ThreadLocal.withInitial(() -> new EnumMap<>(SignatureMethod.class));
 
     /** Returns the value of the {@code Signature} parameter for the request. An existing signature is ignored. */
     public String sign(Credential credential, SignedRequest request, String path) {
@@ -78,37 +68,13 @@ public final class HttpSignature {
     }
 
     private byte[] signature(String key, String text, SignatureMethod method) {
-        var mac = macs.get().computeIfAbsent(method, KeyedMac::new);
-        return Base64.getEncoder().encode(mac.of(key, text.getBytes(UTF_8)));
-    }
-
-    /** One thread's Mac and the key with which it is initialized. */
-    private static final class KeyedMac {
-        private final Mac mac;
-        private @Nullable String held;
-
-        private KeyedMac(SignatureMethod method) {
-            try {
-                mac = Mac.getInstance(method.parameterValue());
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("this Java runtime does not support " + method.parameterValue(), e);
-            }
-        }
-
-        private byte[] of(String key, byte[] text) {
-            if (!key.equals(held)) {
-                try {
-                    held = null;
-                    mac.init(new SecretKeySpec(key.getBytes(UTF_8), mac.getAlgorithm()));
-                    held = key;
-                } catch (GeneralSecurityException e) {
-                    throw new IllegalStateException(
-                            "failed to initialize the HMAC with the key"
-                                    + " of a credential, so the signature of an HTTP request cannot be computed",
-                            e);
-                }
-            }
-            return mac.doFinal(text);
+        try {
+            var mac = Mac.getInstance(method.parameterValue());
+            mac.init(new SecretKeySpec(key.getBytes(UTF_8), mac.getAlgorithm()));
+            return Base64.getEncoder().encode(mac.doFinal(text.getBytes(UTF_8)));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(
+                    "failed to compute the " + method.parameterValue() + " signature of an HTTP request", e);
         }
     }
 

@@ -24,6 +24,7 @@ final class DeferredQueueLookups {
 
     /** Intercepts the lookups of the post office. */
     static void install(PostOffice postOffice, WildcardConfiguration wildcards, DeferredQueues deferred) {
+        deferred.beforeInterception(postOffice);
         AddressLookups.intercept(postOffice, (method, subject) -> {
             if (deferred.size() > 0 && !method.equals("clear")) {
                 loadSubject(subject, method, wildcards, deferred);

@@ -351,7 +351,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
 
     private void load() {
         var deferred = context.queues().deferred();
-        broker = deferred.ignoreInLists(this::startServer);
+        broker = deferred.duringStart(this::startServer);
         deferred.loadInBackground(server.getScheduledPool(), server.getThreadPool());
     }
 

@@ -84,7 +84,7 @@ final class EngineProbe {
     private void passQueues(Consumer<String> next) throws InterruptedException {
         if (!bindings.hasNext()) {
             bindings = server.deferredQueues()
-                    .ignoreInLists(server.getPostOffice()::getAllBindings)
+                    .loadedBindings(server.getPostOffice())
                     .iterator();
         }
         for (var count = 0; count < QUEUES_PER_RUN_MAX && bindings.hasNext(); count++) {

@@ -12,9 +12,9 @@ public enum Confirmation {
     /** The producer does not wait for a response, or its protocol has no response for a rejection. */
     NONE;
 
-    /** Notes this on a message that has just arrived. */
+    /** Notes this on a message that has not been routed yet. */
     public void mark(Message message) {
-        if (this != AWAITED) {
+        if (this != of(message)) {
             message.setUserContext(Confirmation.class, this);
         }
     }

@@ -12,7 +12,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.AddressManager;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.postoffice.PostOffice;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,9 +46,10 @@ public final class DeferredQueues {
 
     private final Map<Long, Entry> byId = new ConcurrentHashMap<>();
 
-    @SuppressWarnings("ThreadLocalUsage") // The value is specific to one engine.
-    private final ThreadLocal<Boolean> isIgnored = ThreadLocal.withInitial(() -> false);
+    /** The post office's index without the lookups that load queues, or null if it has none. */
+    private volatile @Nullable AddressManager loadedIndex;
 
+    private volatile @Nullable Thread startingThread;
     private volatile @Nullable Thread loadingThread;
     private volatile boolean isStopped;
 
@@ -92,7 +97,7 @@ public final class DeferredQueues {
 
     /** Loads all queues because the caller is about to list or count them. */
     public void loadForListing() {
-        if (!byId.isEmpty() && !isIgnored.get()) {
+        if (!byId.isEmpty() && !Thread.currentThread().equals(startingThread)) {
             var loaded = 0;
             for (var entry : byId.values()) {
                 load(entry);
@@ -103,15 +108,25 @@ public final class DeferredQueues {
         }
     }
 
-    /** Runs a task whose lists need only the loaded queues, such as the engine's startup. Its lookups still load queues. */
-    public <T> T ignoreInLists(Supplier<T> task) {
-        var outer = isIgnored.get();
-        isIgnored.set(true);
+    /** Starts the engine, whose lists need only the loaded queues. Its lookups still load queues. */
+    public <T> T duringStart(Supplier<T> start) {
+        startingThread = Thread.currentThread();
         try {
-            return task.get();
+            return start.get();
         } finally {
-            isIgnored.set(outer);
+            startingThread = null;
         }
+    }
+
+    /** Must be called before the lookups of the post office begin to load queues. */
+    public void beforeInterception(PostOffice postOffice) {
+        loadedIndex = postOffice.getAddressManager();
+    }
+
+    /** Lists the bindings without loading a queue. */
+    public Stream<Binding> loadedBindings(PostOffice postOffice) {
+        var index = loadedIndex;
+        return index == null ? postOffice.getAllBindings() : index.getBindings();
     }
 
     /** Returns whether the current thread is in the middle of loading a deferred queue. */

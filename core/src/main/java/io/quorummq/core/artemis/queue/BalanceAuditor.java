@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.postoffice.Binding;
-import org.apache.activemq.artemis.core.postoffice.PostOffice;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.utils.actors.ProcessorBase;
@@ -58,7 +57,7 @@ public final class BalanceAuditor {
     /** Checks all loaded queues, including internal ones. */
     public synchronized List<Imbalance> imbalances() {
         var imbalances = new ArrayList<Imbalance>();
-        for (var queue : context.queues().deferred().ignoreInLists(this::queues)) {
+        for (var queue : loadedQueues()) {
             var isWrongNow = sample(queue);
             var found = suspects.get(queue);
             if (found != null && (isWrongNow || found.state() != Imbalance.State.CHANGING)) {
@@ -70,9 +69,9 @@ public final class BalanceAuditor {
         return imbalances;
     }
 
-    private List<Queue> queues() {
+    private List<Queue> loadedQueues() {
         return Stream.ofNullable(server.getPostOffice())
-                .flatMap(PostOffice::getAllBindings)
+                .flatMap(context.queues().deferred()::loadedBindings)
                 .map(Binding::getBindable)
                 .filter(Queue.class::isInstance)
                 .map(Queue.class::cast)

@@ -85,7 +85,7 @@ public final class LoadSampler implements EnginePart, SendStep, ActiveMQServerCo
     public synchronized double sampleRate() {
         var now = nanoTicker.getAsLong();
         var seconds = Math.max(1, now - sampledAt) / 1e9;
-        var newCounts = deferred.ignoreInLists(server.getPostOffice()::getAllBindings)
+        var newCounts = deferred.loadedBindings(server.getPostOffice())
                 .collect(Collectors.groupingBy(Binding::getAddress, Collectors.summingLong(LoadSampler::countOf)));
         var newRates = new HashMap<SimpleString, Double>();
         newCounts.forEach((address, count) -> {
@@ -176,7 +176,7 @@ public final class LoadSampler implements EnginePart, SendStep, ActiveMQServerCo
     }
 
     private Map<SimpleString, Long> sizes() {
-        return deferred.ignoreInLists(server.getPostOffice()::getAllBindings)
+        return deferred.loadedBindings(server.getPostOffice())
                 .collect(Collectors.toMap(
                         Binding::getAddress,
                         binding -> binding.getBindable() instanceof Queue queue ? queue.getPersistentSize() : 0L,

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
+import io.quorummq.core.artemis.extension.Confirmation;
 import io.quorummq.core.artemis.message.PriorityLimit;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.message.unreadable.MessageRecords;
 import java.io.File;
 import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * large core message can fail the load.
  */
 public class EngineStorageManager extends JournalStorageManager implements MessageCopier.Space {
+    /** The bodies that sessions are sending, by message id. */
+    final Map<Long, HeldBody> heldBodies = new ConcurrentHashMap<>();
+
     private final BodySpace space;
 
     public EngineStorageManager(ActiveMQServer server, IOCriticalErrorListener onCriticalError) {
@@ -62,6 +68,9 @@ public class EngineStorageManager extends JournalStorageManager implements Messa
         var large = super.createCoreLargeMessage(id, head);
         if (head instanceof LargeServerMessage original) {
             beginCopy(original, large);
+        } else {
+            // A session replaces a message that does not fit into the journal.
+            Confirmation.of(head).mark(large.toMessage());
         }
         return ArrivingCoreMessage.of(head, large);
     }
@@ -98,7 +107,8 @@ public class EngineStorageManager extends JournalStorageManager implements Messa
 
     @Override
     public void deleteLargeMessageBody(LargeServerMessage large) throws ActiveMQException {
-        if (!HeldBody.postponesDeletionOf(large)) {
+        var held = heldBodies.get(large.getMessageID());
+        if (held == null || !held.postponesDeletionOf(large)) {
             super.deleteLargeMessageBody(large);
         }
     }

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.storage;
 
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -11,41 +12,40 @@ import org.jspecify.annotations.Nullable;
  * reject, and a dead letter still needs it.
  */
 public final class HeldBody implements AutoCloseable {
-    private static final ThreadLocal<@Nullable HeldBody> HELD = new ThreadLocal<>();
-
+    private final EngineStorageManager storage;
     private final long messageId;
-    private final @Nullable HeldBody outer = HELD.get();
+    private final Thread sender = Thread.currentThread();
     private @Nullable LargeServerMessage deleted;
 
-    private HeldBody(long messageId) {
+    private HeldBody(EngineStorageManager storage, long messageId) {
+        this.storage = storage;
         this.messageId = messageId;
     }
 
     /** Holds the body of a large message, and returns null for any other. */
-    public static @Nullable HeldBody of(Message message) {
+    public static @Nullable HeldBody of(StorageManager storage, Message message) {
         if (!message.isLargeMessage()) {
             return null;
         }
-        var held = new HeldBody(message.getMessageID());
-        HELD.set(held);
+        var held = new HeldBody((EngineStorageManager) storage, message.getMessageID());
+        held.storage.heldBodies.put(held.messageId, held);
         return held;
     }
 
-    /** Returns whether the body is held, and is deleted later. */
-    static boolean postponesDeletionOf(LargeServerMessage large) {
-        var held = HELD.get();
-        if (held == null || held.messageId != large.getMessageID()) {
+    /** Returns whether the body is deleted later. A consumer's deletion is not, because it follows that consumer's writes. */
+    boolean postponesDeletionOf(LargeServerMessage large) {
+        if (!Thread.currentThread().equals(sender)) {
             return false;
         }
-        held.deleted = large;
+        deleted = large;
         return true;
     }
 
     @Override
     public void close() throws ActiveMQException {
-        HELD.set(outer);
+        storage.heldBodies.remove(messageId);
         if (deleted != null) {
-            deleted.getStorageManager().deleteLargeMessageBody(deleted);
+            storage.deleteLargeMessageBody(deleted);
         }
     }
 }

@@ -35,9 +35,6 @@ final class CoreInput extends FramedInput {
     /** The mark holds the code of the confirmation, and the id with which the message has arrived. */
     private static final int MARK_BYTES = 1 + Long.BYTES;
 
-    /** The confirmation of the send that this thread has begun last. Artemis may replace its message by a large one. */
-    private static final ThreadLocal<Confirmation> SENDING = ThreadLocal.withInitial(() -> Confirmation.UNCERTAIN);
-
     private static final Object RECEIVED = new Object();
 
     private final RemotingConnectionImpl connection;
@@ -97,7 +94,7 @@ final class CoreInput extends FramedInput {
         // A bridge keeps a rejected message and sends it again, so each attempt would store another dead letter.
         var isKeptByBridge = confirmation == Confirmation.UNCERTAIN
                 && message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null;
-        SENDING.set(isKeptByBridge ? Confirmation.AWAITED : confirmation);
+        (isKeptByBridge ? Confirmation.AWAITED : confirmation).mark(message);
         if (confirmation == Confirmation.UNCERTAIN && !isKeptByBridge && sourceId != 0) {
             message.setUserContext(CoreInput.class, sourceId);
         }
@@ -174,10 +171,5 @@ final class CoreInput extends FramedInput {
     @Override
     public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
         return isTransacted || confirmationOf(message) == Confirmation.AWAITED;
-    }
-
-    @Override
-    public Confirmation confirmationOf(Message message) {
-        return SENDING.get();
     }
 }

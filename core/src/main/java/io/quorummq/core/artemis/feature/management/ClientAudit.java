@@ -4,6 +4,10 @@ package io.quorummq.core.artemis.feature.management;
 import io.quorummq.core.Audit;
 import io.quorummq.core.artemis.extension.SendStep;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -20,11 +24,17 @@ import org.jspecify.annotations.Nullable;
  * Writes audit log entries for queues that JMS and AMQP clients delete, and for changes that they request through
  * Artemis' management API.
  */
-record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueuePlugin, SendStep {
+final class ClientAudit implements ActiveMQServerQueuePlugin, SendStep {
     private static final Pattern READS = Pattern.compile("(get|is|list|count|browse|peek).*");
 
-    /** The hooks before and after an action run on one thread. */
-    private static final ThreadLocal<Instant> BEGAN = ThreadLocal.withInitial(Audit::now);
+    private final SimpleString managementAddress;
+
+    /** When each deletion began. The keys are weak, because no hook reports that a deletion has failed. */
+    private final Map<Queue, Instant> deletions = Collections.synchronizedMap(new WeakHashMap<>());
+
+    ClientAudit(SimpleString managementAddress) {
+        this.managementAddress = managementAddress;
+    }
 
     @Override
     public void beforeDestroyQueue(
@@ -33,8 +43,8 @@ record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueu
             boolean checkConsumerCount,
             boolean removeConsumers,
             boolean autoDeleteAddress) {
-        if (session != null) {
-            BEGAN.set(Audit.now());
+        if (session != null && queue.isDurable()) {
+            deletions.put(queue, Audit.now());
         }
     }
 
@@ -47,14 +57,15 @@ record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueu
             boolean removeConsumers,
             boolean autoDeleteAddress) {
         if (session != null && queue.isDurable()) {
-            Audit.log(String.valueOf(session.getUsername()), "deleted queue " + queue.getName(), BEGAN.get());
+            var began = Objects.requireNonNullElseGet(deletions.remove(queue), Audit::now);
+            Audit.log(String.valueOf(session.getUsername()), "deleted queue " + queue.getName(), began);
         }
     }
 
     @Override
     public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address) {
         if (managementAddress.equals(message.getAddressSimpleString())) {
-            BEGAN.set(Audit.now());
+            message.setUserContext(ClientAudit.class, Audit.now());
         }
     }
 
@@ -69,7 +80,7 @@ record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueu
                     String.valueOf(session.getUsername()),
                     operation + " on " + message.getObjectProperty(ManagementHelper.HDR_RESOURCE_NAME) + " by "
                             + managementAddress,
-                    BEGAN.get());
+                    message.getUserContext(ClientAudit.class) instanceof Instant began ? began : Audit.now());
         }
     }
 }

@@ -47,14 +47,11 @@ public final class HistorySampler implements EnginePart {
     private void sample() {
         try {
             var counts = new HashMap<Long, ActivityCounts>();
-            context.queues()
-                    .deferred()
-                    .ignoreInLists(server.getPostOffice()::getAllBindings)
-                    .forEach(binding -> {
-                        if (binding.getBindable() instanceof Queue queue && !queue.isInternalQueue()) {
-                            counts.put(queue.getID(), countsOf(queue));
-                        }
-                    });
+            context.queues().deferred().loadedBindings(server.getPostOffice()).forEach(binding -> {
+                if (binding.getBindable() instanceof Queue queue && !queue.isInternalQueue()) {
+                    counts.put(queue.getID(), countsOf(queue));
+                }
+            });
             history.add(context.now(), counts);
         } catch (RuntimeException e) {
             LOG.debug("Failed to sample the queues, of which one may just have been deleted; skipping this sample", e);

@@ -544,7 +544,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             RoutingContext settings)
             throws Exception {
         var message = IncomingBody.complete(this, received);
-        try (var body = HeldBody.of(message)) {
+        try (var body = HeldBody.of(storageManager, message)) {
             try {
                 var to = sendRules.begin(tx, address, routing, message, settings);
                 return to.isEmpty()

@@ -53,7 +53,7 @@ public final class CaseConflicts implements EnginePart, QueueDependents {
     private boolean isOnlySpelling(String name) {
         queues.deferred().load(SimpleString.of(name));
         return queues.deferred()
-                .ignoreInLists(server.getPostOffice()::getAllBindings)
+                .loadedBindings(server.getPostOffice())
                 .noneMatch(binding -> differsOnlyInCase(binding.getUniqueName(), name));
     }
 

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -164,6 +165,26 @@ final class MemoryAlarmRuleTest {
 
             awaitMessages(3);
         }
+    }
+
+    @Test
+    void unconfirmedSendIsNotLostIfTheBrokerMakesItLarge() throws Exception {
+        queue = "without-size-limit"; // The send creates it.
+        try (var factory = new ActiveMQConnectionFactory(
+                        "tcp://127.0.0.1:" + engine.port() + "?minLargeMessageSize=9999999");
+                var context =
+                        factory.createContext(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey())) {
+            reject();
+
+            context.createProducer()
+                    .setDeliveryMode(DeliveryMode.NON_PERSISTENT)
+                    .send(context.createQueue(queue), new byte[600_000]);
+
+            awaitMessages(1);
+            assertThat(engine.gate(queue).peekFirstMessage().getMessage().isLargeMessage())
+                    .isTrue();
+        }
+        engine.gate(queue).deleteAllReferences();
     }
 
     @Test

@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.artemis.queue.balance.BalancedQueue;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.delay.DelayDestinations;
+import io.quorummq.core.artemis.queue.trace.QueueTrace.Removal;
+import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
@@ -13,6 +15,7 @@ import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
 /** Exposes the {@code GateQueue} instances of an engine to the delay scheduler as destinations for delayed messages. */
@@ -47,7 +50,7 @@ public final class DelayTargets implements DelayDestinations {
     }
 
     @Override
-    public void postponed(Transaction tx, Queue queue, MessageReference ref) throws Exception {
+    public void postpone(Transaction tx, Queue queue, MessageReference ref, boolean delivering) throws Exception {
         if (queue instanceof GateQueue gate) {
             gate.transit().startIn(tx, Runnable::run);
         }
@@ -55,6 +58,7 @@ public final class DelayTargets implements DelayDestinations {
             part.postponed(tx, queue, ref);
         }
         RemovalReasons.statePostponed(ref);
+        TraceableQueue.removeFrom(queue, tx, ref, AckReason.NORMAL, delivering, Removal.POSTPONED);
     }
 
     private record Target(GateQueue gate) implements Destination {

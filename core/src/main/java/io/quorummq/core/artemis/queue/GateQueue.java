@@ -19,6 +19,7 @@ import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.lease.LeaseManager;
 import io.quorummq.core.artemis.queue.lease.RollbackWrites;
 import io.quorummq.core.artemis.queue.trace.QueueTrace;
+import io.quorummq.core.artemis.queue.trace.QueueTrace.Removal;
 import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
@@ -437,10 +438,6 @@ public final class GateQueue extends ScheduledMessagesQueue
         return redelivery.schedule(ref, delayMillis);
     }
 
-    /**
-     * Acknowledges the message and ends its lease. Every acknowledgement, expiry, move and kill passes through this
-     * method.
-     */
     @Override
     public void acknowledge(
             @Nullable Transaction tx,
@@ -449,6 +446,25 @@ public final class GateQueue extends ScheduledMessagesQueue
             @Nullable ServerConsumer consumer,
             boolean delivering)
             throws Exception {
+        remove(tx, ref, reason, consumer, delivering, null);
+    }
+
+    @Override
+    public void remove(
+            @Nullable Transaction tx, MessageReference ref, AckReason reason, boolean delivering, Removal traced)
+            throws Exception {
+        remove(tx, ref, reason, null, delivering, traced);
+    }
+
+    /** Removes the message and ends its lease. Every acknowledgement, expiry, move and kill passes through this method. */
+    private void remove(
+            @Nullable Transaction tx,
+            MessageReference ref,
+            AckReason reason,
+            @Nullable ServerConsumer consumer,
+            boolean delivering,
+            @Nullable Removal traced)
+            throws Exception {
         if (HeldAcknowledgement.hold(tx, ref, reason, consumer)) {
             return;
         }
@@ -456,11 +472,11 @@ public final class GateQueue extends ScheduledMessagesQueue
         // A transaction also keeps an ordered group blocked until the deletion is durable.
         if (lease.isPresent() && (ref.isPaged() || groups.isOn()) && tx == null) {
             var own = new TransactionImpl(server.getStorageManager());
-            acknowledge(own, ref, reason, consumer, delivering);
+            remove(own, ref, reason, consumer, delivering, traced);
             own.commit();
             return;
         }
-        var leaving = trace.removalEvent(ref, reason, consumer);
+        var leaving = trace.removalEvent(ref, reason, consumer, traced);
         ledger.acknowledging(tx, ref, reason, consumer, delivering);
         // The order matters: a crash between the two steps leaves only an orphaned lease record, which is dropped on
         // load.
@@ -527,8 +543,8 @@ public final class GateQueue extends ScheduledMessagesQueue
     }
 
     @Override
-    public void beforeDeadLetter(MessageReference ref, String detail) {
-        evictor.recordDeadLetter(ref, detail);
+    public void countDeadLetter() {
+        evictor.countDeadLetter();
     }
 
     @Override

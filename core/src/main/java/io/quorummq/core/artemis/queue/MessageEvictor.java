@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
-import io.quorummq.core.trace.TraceStage;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
@@ -49,9 +48,8 @@ public final class MessageEvictor {
         }
     }
 
-    void recordDeadLetter(MessageReference ref, String detail) {
+    void countDeadLetter() {
         deadLettered.incrementAndGet();
-        queue.trace().announceRemoval(ref, TraceStage.DEAD_LETTERED, detail);
     }
 
     /** Returns how many messages have been dead-lettered from the queue, for any reason, since it was loaded. */

@@ -17,6 +17,7 @@ import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
+import io.quorummq.core.artemis.queue.trace.QueueTrace.Removal;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
@@ -98,15 +99,11 @@ record MessageTransferService(
             }
             for (var ref : refs) {
                 var target = targets.get(ref.getMessageID());
-                if (source instanceof TraceableQueue traced) {
-                    traced.trace()
-                            .announceRemoval(
-                                    ref,
-                                    TraceStage.DELETED,
-                                    (target == null ? "discarded" : "moved to " + target.name()) + " by " + user);
-                }
+                var traced = new Removal(
+                        TraceStage.DELETED,
+                        (target == null ? "discarded" : "moved to " + target.name()) + " by " + user);
                 RemovalReasons.state(ref, target == null ? MessageEnd.PURGED : MessageEnd.MOVED);
-                source.acknowledge(tx, ref, AckReason.KILLED, null, false);
+                TraceableQueue.removeFrom(source, tx, ref, AckReason.KILLED, false, traced);
             }
             if (areUnread && source instanceof GateQueue gate) {
                 gate.gate()

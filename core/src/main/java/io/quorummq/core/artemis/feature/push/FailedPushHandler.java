@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.trace.QueueTrace.Removal;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.MessageEnd;
@@ -62,9 +63,8 @@ final class FailedPushHandler {
         if (target.isPresent()) {
             return deadLetters.move(queue, ref, target.get(), reason, false) ? Outcome.KEPT : Outcome.STAYS;
         }
-        queue.trace().announceRemoval(ref, TraceStage.DELETED, reason);
         RemovalReasons.state(ref, MessageEnd.PUSH_FAILED);
-        queue.acknowledge(null, ref, AckReason.KILLED, null, false);
+        queue.remove(null, ref, AckReason.KILLED, false, new Removal(TraceStage.DELETED, reason));
         warn(queue, reason);
         return Outcome.LOST;
     }

@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.ReceivedMessageReader;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
+import io.quorummq.core.artemis.queue.trace.QueueTrace.Removal;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.storage.message.MessageBody;
@@ -287,9 +288,8 @@ final class LeasedPushQueue implements PushQueue {
     @Override
     public CompletionStage<Void> delete(PushMessage message) {
         return settle(message.handle(), ref -> {
-            gate.trace().announceRemoval(ref, TraceStage.PUSHED, "");
             RemovalReasons.state(ref, MessageEnd.ACKNOWLEDGED);
-            gate.acknowledge(null, ref, AckReason.NORMAL, null, false);
+            gate.remove(null, ref, AckReason.NORMAL, false, new Removal(TraceStage.PUSHED, ""));
         });
     }
 

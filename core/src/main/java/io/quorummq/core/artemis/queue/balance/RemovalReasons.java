@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.balance;
 
-import io.quorummq.core.artemis.extension.NextAcknowledgement;
 import io.quorummq.core.artemis.extension.RoutedCopy;
 import io.quorummq.core.queue.MessageEnd;
 import java.util.Objects;
@@ -17,21 +16,26 @@ import org.jspecify.annotations.Nullable;
  * routed its copy need no statement. Any other removal is {@link MessageEnd#UNEXPLAINED}.
  */
 public final class RemovalReasons {
-    private static final NextAcknowledgement<Statement> NEXT = new NextAcknowledgement<>();
+    private static final ThreadLocal<@Nullable Statement> NEXT = new ThreadLocal<>();
     private static final ThreadLocal<@Nullable MessageEnd> ALL = new ThreadLocal<>();
 
-    private record Statement(@Nullable MessageEnd end) {}
+    private record Statement(
+            long queueId, long messageId, @Nullable MessageEnd end) {
+        Statement(MessageReference ref, @Nullable MessageEnd end) {
+            this(ref.getQueue().getID(), ref.getMessageID(), end);
+        }
+    }
 
     private RemovalReasons() {}
 
     /** States the reason for this thread's next acknowledgement, if that is for the given message. */
     public static void state(MessageReference ref, MessageEnd end) {
-        NEXT.set(ref, new Statement(end));
+        NEXT.set(new Statement(ref, end));
     }
 
     /** States that the next acknowledgement moves the message to a delay bucket, where its queue still holds it. */
     public static void statePostponed(MessageReference ref) {
-        NEXT.set(ref, new Statement(null));
+        NEXT.set(new Statement(ref, null));
     }
 
     /** States the reason for a message that Artemis has taken on behalf of a mirror, if any, and returns the message. */
@@ -60,9 +64,13 @@ public final class RemovalReasons {
      */
     static @Nullable MessageEnd take(
             @Nullable Transaction tx, MessageReference ref, AckReason reason, boolean isByConsumer) {
-        var stated = NEXT.take(ref);
+        var stated = NEXT.get();
         if (stated != null) {
-            return stated.end();
+            NEXT.set(null);
+            if (stated.messageId() == ref.getMessageID()
+                    && stated.queueId() == ref.getQueue().getID()) {
+                return stated.end();
+            }
         }
         return switch (reason) {
             case NORMAL -> isByConsumer ? MessageEnd.ACKNOWLEDGED : ifCopied(tx, MessageEnd.MOVED);

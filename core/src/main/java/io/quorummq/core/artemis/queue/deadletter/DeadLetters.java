@@ -13,12 +13,15 @@ import io.quorummq.core.artemis.queue.routing.RoutingOutcome;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.queue.routing.Undeliverable;
 import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
+import io.quorummq.core.artemis.queue.trace.QueueTrace.Removal;
+import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.DeadLetterEvent;
 import io.quorummq.core.queue.MessageEnd;
+import io.quorummq.core.trace.TraceStage;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -147,9 +150,10 @@ public final class DeadLetters {
             Queue from, MessageReference ref, Target target, String reason, boolean delivering, Transaction tx)
             throws Exception {
         if (from instanceof DeadLetterSource source) {
-            source.beforeDeadLetter(ref, "to " + target.address() + ": " + reason);
+            source.countDeadLetter();
         }
-        from.acknowledge(tx, ref, AckReason.KILLED, null, delivering);
+        var traced = new Removal(TraceStage.DEAD_LETTERED, "to " + target.address() + ": " + reason);
+        TraceableQueue.removeFrom(from, tx, ref, AckReason.KILLED, delivering, traced);
     }
 
     /** Calls the hook on which users' Artemis plugins rely for these moves. It cannot undo the move. */

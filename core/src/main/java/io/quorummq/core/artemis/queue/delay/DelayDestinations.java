@@ -24,11 +24,8 @@ public interface DelayDestinations {
     /** Sets the id that CMQ callers see for a message that is being stored under the given internal id. */
     void setVisibleId(Message message, long id, long shownId);
 
-    /**
-     * Notifies the queue that this transaction removes the message only temporarily, and that it returns when it is
-     * due.
-     */
-    void postponed(Transaction tx, Queue queue, MessageReference ref) throws Exception;
+    /** Removes the message from its queue in this transaction, but only until it is due. */
+    void postpone(Transaction tx, Queue queue, MessageReference ref, boolean delivering) throws Exception;
 
     /** A queue that delayed messages are destined for. */
     interface Destination {

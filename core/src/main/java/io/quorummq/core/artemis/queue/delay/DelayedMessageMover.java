@@ -335,8 +335,7 @@ final class DelayedMessageMover {
         var tx = new DelayAwareMirror.Move(storage());
         try {
             storePostponed(ref.getMessage(), ticket, clock.millis(), tx);
-            destinations.postponed(tx, queue, ref);
-            queue.acknowledge(tx, ref, AckReason.NORMAL, null, ref.isInDelivery());
+            destinations.postpone(tx, queue, ref, ref.isInDelivery());
         } catch (Exception e) {
             tx.rollback();
             throw e;
@@ -353,8 +352,7 @@ final class DelayedMessageMover {
                 storePostponed(ref.getMessage(), tickets.apply(ref), now, tx);
             }
             for (var ref : refs) {
-                destinations.postponed(tx, queue, ref);
-                queue.acknowledge(tx, ref, AckReason.NORMAL, null, false);
+                destinations.postpone(tx, queue, ref, false);
             }
         });
     }

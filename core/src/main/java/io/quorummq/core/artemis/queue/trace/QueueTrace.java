@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.trace;
 
-import io.quorummq.core.artemis.extension.NextAcknowledgement;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.trace.TraceDestination;
 import io.quorummq.core.trace.TraceEvent;
@@ -24,23 +23,19 @@ import org.jspecify.annotations.Nullable;
  * tracing is off.
  */
 public final class QueueTrace {
-    /**
-     * The actual reason for this thread's next acknowledgement. Artemis treats every removal from a queue as an
-     * acknowledgement, so a caller that knows the reason announces it just before.
-     */
-    private static final NextAcknowledgement<RemovalReason> ANNOUNCED = new NextAcknowledgement<>();
-
     private final Queue queue;
     private final BooleanSupplier hasAttribute;
     private final TraceEngine engine;
     private final TraceRecorder recorder;
 
     /**
-     * The reason why a message leaves a queue.
+     * The reason why a message leaves a queue, where Artemis sees only an acknowledgement.
      *
      * @param stage the stage to record, or null if the message only moves to a bucket
      */
-    private record RemovalReason(@Nullable TraceStage stage, String detail) {}
+    public record Removal(@Nullable TraceStage stage, String detail) {
+        public static final Removal POSTPONED = new Removal(null, "");
+    }
 
     QueueTrace(Queue queue, BooleanSupplier hasAttribute, TraceEngine engine) {
         this.queue = queue;
@@ -86,23 +81,18 @@ public final class QueueTrace {
         }
     }
 
-    /** Announces the stage to record when this thread next acknowledges the message. */
-    public void announceRemoval(MessageReference ref, @Nullable TraceStage stage, String detail) {
-        if (isOn()) {
-            ANNOUNCED.set(ref, new RemovalReason(stage, detail));
-        }
-    }
-
     /**
      * Creates the event for a message that is about to be acknowledged. Must be called before the acknowledgement,
      * because properties that are decoded afterwards count toward the address's size permanently.
+     *
+     * @param known the reason, if the caller has stated one
      */
     public Optional<TraceEvent> removalEvent(
-            MessageReference ref, AckReason reason, @Nullable ServerConsumer consumer) {
+            MessageReference ref, AckReason reason, @Nullable ServerConsumer consumer, @Nullable Removal known) {
         if (!isOn()) {
             return Optional.empty();
         }
-        var departure = removalReason(ref, reason);
+        var departure = known == null ? removalOf(reason) : known;
         return Optional.ofNullable(departure.stage())
                 .map(stage ->
                         event(stage, ref, consumer == null ? client() : engine.nameOf(consumer), departure.detail()));
@@ -113,17 +103,13 @@ public final class QueueTrace {
         recorder.whenDurable(tx, () -> recorder.record(leaving), () -> {});
     }
 
-    private RemovalReason removalReason(MessageReference ref, AckReason reason) {
-        var announced = ANNOUNCED.take(ref);
-        if (announced != null) {
-            return announced;
-        }
+    private static Removal removalOf(AckReason reason) {
         var detail = switch (reason) {
             case NORMAL, EXPIRED -> "";
             case KILLED -> "cleared";
             case REPLACED -> "replaced by a newer one";
         };
-        return new RemovalReason(reason == AckReason.EXPIRED ? TraceStage.EXPIRED : TraceStage.DELETED, detail);
+        return new Removal(reason == AckReason.EXPIRED ? TraceStage.EXPIRED : TraceStage.DELETED, detail);
     }
 
     /** Records a rewind, which replays all messages produced since the given time. */

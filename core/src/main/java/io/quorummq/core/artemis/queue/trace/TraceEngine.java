@@ -25,7 +25,6 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
@@ -152,13 +151,6 @@ public final class TraceEngine implements SendStep.Provider, Traces {
             return work.get();
         } finally {
             TraceClientContext.leave();
-        }
-    }
-
-    @Override
-    public void postponed(Transaction tx, Queue queue, MessageReference ref) {
-        if (queue instanceof TraceableQueue traced) {
-            traced.trace().announceRemoval(ref, null, "");
         }
     }
 

@@ -64,7 +64,7 @@ final class BucketReaderTest {
     private static DeliveryPlanner planner(Duration time) {
         var destinations = new DelayDestinations() {
             @Override
-            public void postponed(Transaction tx, Queue queue, MessageReference ref) {
+            public void postpone(Transaction tx, Queue queue, MessageReference ref, boolean delivering) {
                 throw new UnsupportedOperationException();
             }
 

@@ -54,6 +54,36 @@ public record Limits(
         }
     }
 
+    /** Rejects a request for no messages or too many with 4000/10370. */
+    public void checkBatchSize(String parameter, int messages) {
+        if (messages < 1 || messages > batchMessages) {
+            throw CmqError.BATCH_SIZE.because(parameter, messages, "1 to " + batchMessages);
+        }
+    }
+
+    /** Rejects a batch whose messages are too large together with 4470/10300. */
+    public void checkBatchBytes(int messages, long bytes) {
+        if (messages > 1 && bytes > batchBytes) {
+            throw CmqError.BATCH_TOO_LARGE.because("msgBody bytes", bytes, "at most " + batchBytes);
+        }
+    }
+
+    /** Rejects the message of a request if it is empty (4000/10120) or too large (4400/10230). */
+    public void checkMessageBytes(int bytes) {
+        checkMessageBytes(bytes, messageBytes);
+    }
+
+    /** Works like {@link #checkMessageBytes(int)} for a destination that may have a lower limit. */
+    public void checkMessageBytes(int bytes, int ownMax) {
+        if (bytes == 0) {
+            throw CmqError.EMPTY_BODY.exception();
+        }
+        var max = Math.min(ownMax, messageBytes);
+        if (bytes > max) {
+            throw CmqError.MESSAGE_TOO_LARGE.because("message bytes", bytes, "at most " + max);
+        }
+    }
+
     /** Returns a copy with the given maximum delay. */
     public Limits withDelay(Duration longest) {
         return new Limits(

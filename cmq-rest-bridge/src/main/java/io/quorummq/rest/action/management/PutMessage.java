@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
-import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.rest.action.Action;
@@ -19,12 +18,7 @@ public final class PutMessage implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var message = MessageContent.single(params, queues.tenant()).withDelay(Duration.ZERO);
-        if (message.size() > queues.limits().messageBytes()) {
-            throw CmqError.MESSAGE_TOO_LARGE.because(
-                    "message bytes",
-                    message.size(),
-                    "at most " + queues.limits().messageBytes());
-        }
+        queues.limits().checkMessageBytes(message.size());
         return queues.management()
                 .put(params.required("queueName"), message)
                 .thenApply(id -> Reply.of("msgId", id.toString()));

@@ -238,16 +238,23 @@ public final class CmqQueue {
 
     private void check(List<NewMessage> messages) {
         queues.require(broker, Permission.SEND, queue.name());
-        checkBatch("msgBody", messages.size());
+        var limits = limits();
+        limits.checkBatchSize("msgBody", messages.size());
         var rules = SendRules.of(queue);
         var total = 0L;
         for (var message : messages) {
-            total += checkedSize(message, rules);
+            var size = message.size();
+            limits.checkMessageBytes(size);
+            rules.checkSize(size);
+            if (message.delay().compareTo(limits.delay()) > 0) {
+                throw CmqError.DELAY_OUT_OF_RANGE.because(
+                        "delaySeconds",
+                        message.delay().toSeconds(),
+                        "0 to " + limits.delay().toSeconds());
+            }
+            total += size;
         }
-        if (messages.size() > 1 && total > queues.limits().batchBytes()) {
-            throw CmqError.BATCH_TOO_LARGE.because(
-                    "msgBody bytes", total, "at most " + queues.limits().batchBytes());
-        }
+        limits.checkBatchBytes(messages.size(), total);
     }
 
     /**
@@ -256,10 +263,7 @@ public final class CmqQueue {
      */
     public CompletableFuture<List<Delivery>> receive(int max, Duration wait, Duration visibility) {
         queues.require(broker, Permission.RECEIVE, queue.name());
-        if (max < 1 || max > queues.limits().batchMessages()) {
-            throw CmqError.BATCH_SIZE.because(
-                    "numOfMsg", max, "1 to " + queues.limits().batchMessages());
-        }
+        limits().checkBatchSize("numOfMsg", max);
         return broker.receive(queue, max, wait, visibility, queues.isNativeRequest());
     }
 
@@ -280,7 +284,7 @@ public final class CmqQueue {
      */
     public CompletionStage<List<ReceiptHandle>> delete(List<ReceiptHandle> handles) {
         queues.require(broker, Permission.RECEIVE, queue.name());
-        checkBatch("receiptHandle", handles.size());
+        limits().checkBatchSize("receiptHandle", handles.size());
         var distinct = handles.stream().distinct().toList();
         return broker.deleteLeased(queue, distinct).thenApply(refused -> {
             if (refused.isEmpty()) {
@@ -305,31 +309,5 @@ public final class CmqQueue {
         // The response has the ID of the dead-letter queue, which cannot be requested from another shard afterwards.
         after.deadLetterPolicy().ifPresent(policy -> queues.remote().idsOf(List.of(policy.target())));
         return broker.update(now, after).thenApply(updated -> new CmqQueue(broker, updated, queues));
-    }
-
-    private void checkBatch(String parameter, int size) {
-        if (size < 1 || size > queues.limits().batchMessages()) {
-            throw CmqError.BATCH_SIZE.because(
-                    parameter, size, "1 to " + queues.limits().batchMessages());
-        }
-    }
-
-    private int checkedSize(NewMessage message, SendRules rules) {
-        var size = message.size();
-        if (size == 0) {
-            throw CmqError.EMPTY_BODY.exception();
-        }
-        if (size > queues.limits().messageBytes()) {
-            throw CmqError.MESSAGE_TOO_LARGE.because(
-                    "message bytes", size, "at most " + queues.limits().messageBytes());
-        }
-        rules.checkSize(size);
-        if (message.delay().compareTo(queues.limits().delay()) > 0) {
-            throw CmqError.DELAY_OUT_OF_RANGE.because(
-                    "delaySeconds",
-                    message.delay().toSeconds(),
-                    "0 to " + queues.limits().delay().toSeconds());
-        }
-        return size;
     }
 }

@@ -160,32 +160,19 @@ public final class CmqTopicService {
     private Topic checkPublish(TopicName name, List<PublishedMessage> messages) {
         var topic = findOrThrow(name);
         require(Permission.SEND, topic.name());
-        if (messages.isEmpty() || messages.size() > limits.batchMessages()) {
-            throw CmqError.BATCH_SIZE.because("msgBody", messages.size(), "1 to " + limits.batchMessages());
-        }
+        limits.checkBatchSize("msgBody", messages.size());
         if (topic.filterType() == FilterType.ROUTING_KEY
                 && messages.stream().anyMatch(message -> message.routingKey().isEmpty())) {
             throw CmqError.LACKS_ROUTING_KEY.because("topicName", topic.name(), "topics that filter by tags");
         }
-        var total = messages.stream()
-                .mapToLong(message -> checkedSize(topic, message))
-                .sum();
-        if (messages.size() > 1 && total > limits.batchBytes()) {
-            throw CmqError.BATCH_TOO_LARGE.because("msgBody bytes", total, "at most " + limits.batchBytes());
+        var total = 0L;
+        for (var message : messages) {
+            var size = message.size();
+            limits.checkMessageBytes(size, topic.maxMessageBytes());
+            total += size;
         }
+        limits.checkBatchBytes(messages.size(), total);
         return topic;
-    }
-
-    private int checkedSize(Topic topic, PublishedMessage message) {
-        var size = message.size();
-        if (size == 0) {
-            throw CmqError.EMPTY_BODY.exception();
-        }
-        var bytesMax = Math.min(topic.maxMessageBytes(), limits.messageBytes());
-        if (size > bytesMax) {
-            throw CmqError.MESSAGE_TOO_LARGE.because("message bytes", size, "at most " + bytesMax);
-        }
-        return size;
     }
 
     /**

@@ -13,7 +13,6 @@ import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.queue.send.ApiSend;
-import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
@@ -26,7 +25,6 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.MessagePolicyCheck;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.MessageEnd;
-import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.trace.TraceStage;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -158,18 +156,9 @@ record MessageTransferService(
         }
     }
 
-    /** Rejects a message that is larger than the queue allows with error 4400/10230. */
-    static void requireSize(Queue target, Message message) {
-        if (target instanceof GateQueue gate) {
-            gate.rules().record().ifPresent(record -> BodySizeRule.check(SendRules.of(record), message));
-        }
-    }
-
     private void route(Message message, Queue target, Transaction tx) throws Exception {
         var binding = server.getPostOffice().getBinding(target.getName());
-        if (binding == null
-                || !target.getID().equals(binding.getID())
-                || (target instanceof GateQueue gate && gate.isClosed())) {
+        if (binding == null || !target.getID().equals(binding.getID())) {
             throw CmqError.QUEUE_NOT_FOUND.because("queueName", target.getName());
         }
         message.setAddress(target.getAddress());

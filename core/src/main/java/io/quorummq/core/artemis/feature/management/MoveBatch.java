@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.feature.management;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.queue.send.BodySizeRule;
+import io.quorummq.core.artemis.queue.send.Send;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.remote.RemoteQueues;
@@ -88,8 +90,9 @@ final class MoveBatch {
                 first -> errorOf(
                         () -> operator.requireOnQueue("sourceQueue", name, Permission.SEND, target.destination())));
         return refusal.isEmpty()
-                ? errorOf(() ->
-                        target.local().ifPresent(queue -> MessageTransferService.requireSize(queue, ref.getMessage())))
+                ? errorOf(() -> target.local()
+                        .flatMap(Send::rulesOf)
+                        .ifPresent(rules -> BodySizeRule.check(rules, ref.getMessage())))
                 : refusal;
     }
 

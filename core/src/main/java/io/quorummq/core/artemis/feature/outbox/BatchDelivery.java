@@ -19,8 +19,8 @@ import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.queue.routing.Undeliverable;
 import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
-import io.quorummq.core.artemis.queue.send.ClientSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
+import io.quorummq.core.artemis.queue.send.Send;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.queue.trace.ForwardOrigin;
@@ -194,7 +194,7 @@ final class BatchDelivery {
     /** A divert's copy is exempt from the limits of its queue, as on one shard. */
     private static @Nullable SendRules rulesOf(Envelope envelope, @Nullable Queue queue) {
         return envelope.mode() != ForwardMode.BROKER && queue instanceof GateQueue gate
-                ? ClientSend.rulesOf(gate).orElse(null)
+                ? Send.rulesOf(gate).orElse(null)
                 : null;
     }
 

@@ -5,7 +5,7 @@ import io.quorummq.core.artemis.feature.outbox.SendTarget.State;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
-import io.quorummq.core.artemis.queue.send.ClientSend;
+import io.quorummq.core.artemis.queue.send.Send;
 import io.quorummq.core.queue.QueueAttribute;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -47,7 +47,7 @@ record TargetDescriber(ActiveMQServer server, EngineContext context, Destination
                 full.isPresent() ? State.FULL : State.OPEN,
                 full.orElse(""),
                 hasAddress,
-                queue.flatMap(ClientSend::rulesOf),
+                queue.flatMap(Send::rulesOf),
                 queue.map(GateQueue::getMessageCount).orElse(0L),
                 queue.flatMap(found -> found.rules().record())
                         .filter(record -> QueueAttribute.TRANSACTION.of(record.attributes()) == 1)

@@ -54,8 +54,7 @@ final class CmqSender {
 
     /** Sends messages to a queue, enforcing the attributes in the given record. */
     CompletableFuture<List<MessageId>> send(GateQueue queue, QueueRecord rules, List<NewMessage> messages) {
-        requireOpen(queue);
-        checkCapacity(queue, rules, messages);
+        policy.check(SendPath.CMQ_SEND, ApiSend.request(queue, rules, messages));
         var ids = newIds(messages.size());
         // The copies of diverts and send-to-dla-on-no-route must not outlast a rejection.
         var mayReject = queue.getFilter() != null || !queue.isEnabled() || queue.isPurgeOnNoConsumers();
@@ -66,12 +65,13 @@ final class CmqSender {
     /** Sends messages idempotently. They are stored only once, however often the send is retried with the same id. */
     CompletableFuture<List<MessageId>> sendOnce(
             GateQueue queue, QueueRecord rules, List<NewMessage> messages, DeduplicationId id) {
-        requireOpen(queue);
+        var request = ApiSend.request(queue, rules, messages);
+        policy.check(SendPath.UNLIMITED, request);
         var key = IdempotentSender.Key.ofQueue(queue, id);
         return sendsOnce.send(key, messages.size(), new IdempotentSender.Send() {
             @Override
             public void check() {
-                checkCapacity(queue, rules, messages);
+                policy.check(SendPath.CMQ_SEND, request);
             }
 
             @Override
@@ -90,17 +90,6 @@ final class CmqSender {
         return Stream.generate(() -> new MessageId(server.getStorageManager().generateID()))
                 .limit(count)
                 .toList();
-    }
-
-    /** Rejects the send if deletion of the queue has begun. */
-    private static void requireOpen(GateQueue queue) {
-        if (queue.isClosed()) {
-            throw CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName());
-        }
-    }
-
-    private void checkCapacity(GateQueue queue, QueueRecord rules, List<NewMessage> messages) {
-        policy.check(SendPath.CMQ_SEND, ApiSend.request(queue, rules, messages));
     }
 
     /**

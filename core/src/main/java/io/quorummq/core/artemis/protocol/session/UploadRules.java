@@ -8,8 +8,8 @@ import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
-import io.quorummq.core.artemis.queue.send.ClientSend;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
+import io.quorummq.core.artemis.queue.send.Send;
 import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.storage.upload.Uploads.Destination;
 import io.quorummq.core.artemis.tenant.TenantResolver;
@@ -98,7 +98,7 @@ record UploadRules(ActiveMQServer server, EngineContext context, ClientAdmission
     private void checkLocal(SimpleString address, @Nullable RoutingType routing, Message part) throws Exception {
         Optional.ofNullable(admission.queueAt(address))
                 .filter(queue -> !queue.isTemporary() && (routing == null || routing == queue.getRoutingType()))
-                .flatMap(ClientSend::rulesOf)
+                .flatMap(Send::rulesOf)
                 .ifPresent(rules -> BodySizeRule.check(rules, part));
         context.part(TopicEngine.class).checkSubscribers(address, part, routing);
     }

@@ -72,9 +72,7 @@ public record ApiSend(
 
     private static ApiSend toQueue(
             Queue queue, int count, List<Message> messages, boolean isDelayed, LongSupplier bytes) {
-        var rules = queue instanceof GateQueue gate
-                ? gate.rules().record().map(SendRules::of).orElse(null)
-                : null;
+        var rules = Send.rulesOf(queue).orElse(null);
         return new ApiSend(queue.getAddress(), queue, queue.getPagingStore(), rules, count, messages, isDelayed, bytes);
     }
 
@@ -96,6 +94,11 @@ public record ApiSend(
             gate.rules().rate().sent(bytes);
         }
         tenant.rate().sent(bytes);
+    }
+
+    @Override
+    public CmqException deletedError(SimpleString name) {
+        return CmqError.QUEUE_NOT_FOUND.because("queueName", name);
     }
 
     @Override

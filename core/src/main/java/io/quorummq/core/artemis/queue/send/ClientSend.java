@@ -6,11 +6,10 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import io.quorummq.core.artemis.tenant.TenantUsage;
-import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.SendRules;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.paging.PagingStore;
@@ -47,12 +46,7 @@ public record ClientSend(
 
     @Override
     public @Nullable SendRules rules() {
-        return queue == null ? null : rulesOf(queue).orElse(null);
-    }
-
-    /** Returns the limits that the queue's CMQ attributes set, if there are any. */
-    public static Optional<SendRules> rulesOf(GateQueue queue) {
-        return queue.rules().record().filter(QueueRecord::governed).map(SendRules::of);
+        return Send.rulesOf(queue).orElse(null);
     }
 
     @Override
@@ -87,6 +81,12 @@ public record ClientSend(
         if (rates.isLimited()) {
             rates.admit(message);
         }
+    }
+
+    @Override
+    public SendRejectedException deletedError(SimpleString name) {
+        return new SendRejectedException(
+                "queue " + name + " is being deleted", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
     }
 
     @Override

@@ -83,7 +83,7 @@ public final class OversizedMessagePlugin implements SendStep {
 
     private static boolean isOversized(Message message, GateQueue queue) {
         try {
-            ClientSend.rulesOf(queue).ifPresent(rules -> BodySizeRule.check(rules, message));
+            Send.rulesOf(queue).ifPresent(rules -> BodySizeRule.check(rules, message));
             return false;
         } catch (CmqException tooLarge) {
             return true;

@@ -11,7 +11,6 @@ import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.thread.OffsetClock;
 import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
-import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -92,14 +91,10 @@ public final class ProducerRulesPlugin implements SendStep {
         var target = lookup.targetOf(message, address);
         if (target.isPresent()) {
             var queue = target.get();
-            if (queue.isClosed()) {
-                throw new SendRejectedException(
-                        "queue " + queue.getName() + " is being deleted", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
-            }
+            policy.check(queue.isTemporary() ? SendPath.UNLIMITED : SendPath.CLIENT_QUEUE, send.withQueue(queue));
             if (queue.isTemporary()) {
                 return;
             }
-            policy.check(SendPath.CLIENT_QUEUE, send.withQueue(queue));
         }
         changed |= makeDurable(message, address);
         policy.check(SendPath.CLIENT_STORAGE, send);

@@ -2,9 +2,12 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.tenant.TenantUsage;
+import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.SendRules;
 import java.util.List;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.paging.PagingStore;
@@ -17,6 +20,13 @@ import org.jspecify.annotations.Nullable;
  * @param <E> the exception with which the protocol reports a rejection
  */
 public sealed interface Send<E extends Exception> permits ApiSend, ClientSend {
+    /** Returns the limits that the queue's CMQ attributes set, if there are any. */
+    static Optional<SendRules> rulesOf(@Nullable Queue queue) {
+        return queue instanceof GateQueue gate
+                ? gate.rules().record().filter(QueueRecord::governed).map(SendRules::of)
+                : Optional.empty();
+    }
+
     SimpleString address();
 
     /** Returns the target queue, or null if the send goes to a topic or its queue is not known. */
@@ -27,7 +37,7 @@ public sealed interface Send<E extends Exception> permits ApiSend, ClientSend {
     @Nullable
     PagingStore pages();
 
-    /** Returns the limits that the queue's CMQ attributes set, if there are any. */
+    /** Returns the {@linkplain #rulesOf limits} of the queue, if there are any. */
     @Nullable
     SendRules rules();
 
@@ -48,6 +58,9 @@ public sealed interface Send<E extends Exception> permits ApiSend, ClientSend {
 
     /** Counts the send against the rate limits of its queue and the given tenant, or rejects it. */
     void applyRateLimits(TenantUsage tenant);
+
+    /** Returns the protocol's error for a queue that is being deleted. */
+    E deletedError(SimpleString name);
 
     /** Returns the protocol's error for a full disk. */
     E diskFullError(long freeBytes, String limit);

@@ -9,6 +9,7 @@ import static io.quorummq.core.artemis.queue.send.SendPath.Step.DISK;
 import static io.quorummq.core.artemis.queue.send.SendPath.Step.MEMORY_ALARM;
 import static io.quorummq.core.artemis.queue.send.SendPath.Step.QUEUE_DELAYS;
 import static io.quorummq.core.artemis.queue.send.SendPath.Step.QUEUE_LENGTH;
+import static io.quorummq.core.artemis.queue.send.SendPath.Step.QUEUE_OPEN;
 import static io.quorummq.core.artemis.queue.send.SendPath.Step.RATE;
 import static io.quorummq.core.artemis.queue.send.SendPath.Step.TENANT_DELAYS;
 
@@ -19,9 +20,12 @@ import java.util.List;
  * visible to clients: if several limits are reached, the first step determines the error.
  */
 public final class SendPath {
+    /** A send to which no limit may apply: a client's message to a temporary queue, or the possible retry of a request. */
+    public static final SendPath UNLIMITED = new SendPath(QUEUE_OPEN);
+
     /** A CMQ request that sends to a queue. The body size was already checked with the request's parameters. */
-    public static final SendPath CMQ_SEND =
-            new SendPath(DISK, ADDRESS_BLOCKED, QUEUE_LENGTH, TENANT_DELAYS, QUEUE_DELAYS, MEMORY_ALARM, RATE);
+    public static final SendPath CMQ_SEND = new SendPath(
+            QUEUE_OPEN, DISK, ADDRESS_BLOCKED, QUEUE_LENGTH, TENANT_DELAYS, QUEUE_DELAYS, MEMORY_ALARM, RATE);
 
     /** A CMQ request that publishes to a topic. {@link #SUBSCRIBED_QUEUE} follows for each queue that gets copies. */
     public static final SendPath CMQ_PUBLISH = new SendPath(DISK, MEMORY_ALARM, ADDRESS_BLOCKED);
@@ -39,11 +43,12 @@ public final class SendPath {
             new SendPath(DISK, ADDRESS_BLOCKED, QUEUE_LENGTH, TENANT_DELAYS, QUEUE_DELAYS, ADDRESS_DROPPING);
 
     /** A new message from the management API. */
-    public static final SendPath MANAGEMENT_PUT =
-            new SendPath(BODY_SIZE, MEMORY_ALARM, RATE, DISK, QUEUE_LENGTH, ADDRESS_BLOCKED, ADDRESS_DROPPING);
+    public static final SendPath MANAGEMENT_PUT = new SendPath(
+            BODY_SIZE, MEMORY_ALARM, RATE, DISK, QUEUE_LENGTH, ADDRESS_BLOCKED, ADDRESS_DROPPING, QUEUE_OPEN);
 
     /** A message that the management API moves. Messages that are too large for the target were already skipped. */
-    public static final SendPath MANAGEMENT_MOVE = new SendPath(DISK, QUEUE_LENGTH, ADDRESS_BLOCKED, ADDRESS_DROPPING);
+    public static final SendPath MANAGEMENT_MOVE =
+            new SendPath(DISK, QUEUE_LENGTH, ADDRESS_BLOCKED, ADDRESS_DROPPING, QUEUE_OPEN);
 
     // A message from a client of an Artemis protocol passes the next four paths in this order, and is validated and
     // prepared for storage between them. Artemis itself applies the address's full policy to it.
@@ -55,7 +60,7 @@ public final class SendPath {
     static final SendPath CLIENT_BROKER = new SendPath(MEMORY_ALARM, DISK);
 
     /** A client's message to a queue that is not temporary, once its delivery time is final. */
-    static final SendPath CLIENT_QUEUE = new SendPath(QUEUE_DELAYS, BODY_SIZE, QUEUE_LENGTH);
+    static final SendPath CLIENT_QUEUE = new SendPath(QUEUE_OPEN, QUEUE_DELAYS, BODY_SIZE, QUEUE_LENGTH);
 
     /** A client's message once its durability is final, unless it goes to a temporary queue. */
     static final SendPath CLIENT_STORAGE = new SendPath(DELAY_MEMORY);
@@ -75,6 +80,8 @@ public final class SendPath {
 
     /** The limits that can reject a send. */
     enum Step {
+        /** A queue whose deletion has begun. */
+        QUEUE_OPEN,
         /** The free disk space that {@code min-disk-free} or {@code max-disk-usage} requires. */
         DISK,
         /** The memory alarm, which first throttles producers and then rejects them. */

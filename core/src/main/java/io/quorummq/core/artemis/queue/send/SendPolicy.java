@@ -53,6 +53,7 @@ public final class SendPolicy {
         try {
             for (var i = 0; i < steps.size(); i++) { // An iterator would be allocated for every message.
                 switch (steps.get(i)) {
+                    case QUEUE_OPEN -> checkQueueOpen(send);
                     case DISK -> checkDisk(send);
                     case MEMORY_ALARM -> send.applyMemoryAlarm(limits.alarm());
                     case ADDRESS_BLOCKED -> checkAddressBlocked(send);
@@ -89,6 +90,12 @@ public final class SendPolicy {
         return queue instanceof GateQueue gate
                 ? gate.rules().tenant()
                 : context.part(TenantEngine.class).at(address);
+    }
+
+    private static <E extends Exception> void checkQueueOpen(Send<E> send) throws E {
+        if (send.queue() instanceof GateQueue queue && queue.isClosed()) {
+            throw send.deletedError(queue.getName());
+        }
     }
 
     private <E extends Exception> void checkDisk(Send<E> send) throws E {

@@ -56,9 +56,7 @@ record MessageTransferService(
         var id = new MessageId(server.getStorageManager().generateID());
         var message = new ApiMessageEncoder(server, clock, policy::ownerOf)
                 .forQueue(accepted, id.value(), id, target.getAddress());
-        // A last-value queue has no CMQ attributes or rate limits, so only its capacity is checked, as for a move.
-        var path = target instanceof GateQueue ? SendPath.MANAGEMENT_PUT : SendPath.MANAGEMENT_MOVE;
-        policy.check(path, ApiSend.put(target, original, message));
+        policy.check(SendPath.MANAGEMENT_PUT, ApiSend.put(target, original, message));
         try (var operation = new StorageOperation(server)) {
             var tx = new TransactionImpl(server.getStorageManager());
             try {

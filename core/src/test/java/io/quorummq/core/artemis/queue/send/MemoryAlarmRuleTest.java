@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -247,6 +249,20 @@ final class MemoryAlarmRuleTest {
                 })
                 .isInstanceOf(CmqException.class)
                 .hasMessageContainingAll("qps throttling", SETTING);
+    }
+
+    @Test
+    void putIntoLastValueQueueIsRejected() throws Exception {
+        var prices = engine.server()
+                .createQueue(QueueConfiguration.of("prices")
+                        .setRoutingType(RoutingType.ANYCAST)
+                        .setLastValueKey("symbol"));
+        reject();
+
+        assertThatThrownBy(() -> TestEngine.now(
+                        engine.broker().management("").put("prices", new NewMessage("7", Duration.ZERO))))
+                .hasStackTraceContaining(SETTING);
+        assertThat(prices.getMessageCount()).isZero();
     }
 
     private void awaitMessages(long count) {

@@ -221,21 +221,13 @@ public final class ArtemisTopics implements TopicBroker {
 
     @Override
     public CompletionStage<List<MessageId>> publish(Topic topic, List<PublishedMessage> messages) {
-        countTowardRateLimit(topic, messages);
         return publisher.publish(topic.name(), messages);
     }
 
     @Override
     public CompletionStage<List<MessageId>> publishOnce(
             Topic topic, List<PublishedMessage> messages, DeduplicationId id) {
-        countTowardRateLimit(topic, messages);
         return publisher.publishOnce(topic, messages, id);
-    }
-
-    private void countTowardRateLimit(Topic topic, List<PublishedMessage> messages) {
-        tenants.of(topic.name().tenant())
-                .rate()
-                .sent(() -> messages.stream().mapToLong(PublishedMessage::size).sum());
     }
 
     private void requireStorable(SubscriptionTarget target) {

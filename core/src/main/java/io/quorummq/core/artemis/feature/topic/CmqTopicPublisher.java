@@ -64,7 +64,7 @@ final class CmqTopicPublisher {
                 .mapToObj(i -> toMessage(messages.get(i), ids.get(i), ids.get(i), address))
                 .toList();
         try {
-            check(address, made);
+            check(address, messages, made);
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
@@ -84,7 +84,7 @@ final class CmqTopicPublisher {
         return idempotent.send(key, messages.size(), new IdempotentSender.Send() {
             @Override
             public void check() throws Exception {
-                CmqTopicPublisher.this.check(address, made);
+                CmqTopicPublisher.this.check(address, messages, made);
             }
 
             @Override
@@ -103,11 +103,11 @@ final class CmqTopicPublisher {
                 .forTopic(message, id.value(), visibleId, address, MessageLabels.properties(message));
     }
 
-    private void check(SimpleString address, List<Message> messages) throws Exception {
-        subscribers.requireSubscribers(address, messages);
+    private void check(SimpleString address, List<PublishedMessage> messages, List<Message> made) throws Exception {
+        subscribers.requireSubscribers(address, made);
         var pages = server.getPagingManager().getPageStore(address);
         policy.check(SendPath.CMQ_PUBLISH, ApiSend.publish(address, pages, messages));
-        subscribers.requireCapacity(address, messages);
+        subscribers.requireCapacity(address, made);
     }
 
     /** Routes the messages in the transaction, and commits or rolls it back. */

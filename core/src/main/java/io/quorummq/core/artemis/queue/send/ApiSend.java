@@ -10,6 +10,7 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.tenant.TrafficClass;
+import io.quorummq.core.topic.PublishedMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -49,10 +50,10 @@ public record ApiSend(
     }
 
     /** Describes a CMQ request to a topic. */
-    public static ApiSend publish(SimpleString topic, PagingStore pages, List<Message> messages) {
+    public static ApiSend publish(SimpleString topic, PagingStore pages, List<PublishedMessage> messages) {
         LongSupplier bytes =
-                () -> messages.stream().mapToLong(Message::getEncodeSize).sum();
-        return new ApiSend(topic, null, pages, null, messages.size(), messages, false, bytes);
+                () -> messages.stream().mapToLong(PublishedMessage::size).sum();
+        return new ApiSend(topic, null, pages, null, messages.size(), List.of(), false, bytes);
     }
 
     /** Describes a new message from the management API, given in both its original and its stored form. */

@@ -28,7 +28,7 @@ public final class SendPath {
             QUEUE_OPEN, DISK, ADDRESS_BLOCKED, QUEUE_LENGTH, TENANT_DELAYS, QUEUE_DELAYS, MEMORY_ALARM, RATE);
 
     /** A CMQ request that publishes to a topic. {@link #SUBSCRIBED_QUEUE} follows for each queue that gets copies. */
-    public static final SendPath CMQ_PUBLISH = new SendPath(DISK, MEMORY_ALARM, ADDRESS_BLOCKED);
+    public static final SendPath CMQ_PUBLISH = new SendPath(DISK, MEMORY_ALARM, ADDRESS_BLOCKED, RATE);
 
     /** The copies that a queue gets from a topic, whichever protocol the publisher uses. */
     public static final SendPath SUBSCRIBED_QUEUE =

@@ -12,6 +12,8 @@ import io.quorummq.core.artemis.engine.TestTopics;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.SubscriptionName;
 import io.quorummq.core.topic.Tags;
@@ -19,6 +21,7 @@ import io.quorummq.core.topic.TopicName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -64,6 +67,25 @@ class PublishOnceTest {
         assertThat(publishOnce("news", "id-2", "last")).doesNotContainAnyElementsOf(first);
         assertThat(engine.take("news-copies", 3)).containsExactly("a", "b", "last");
         assertThat(topics.pendingBodies(hook)).containsExactly("a", "b", "last");
+    }
+
+    @Test
+    void publishCountsAgainstTheRateOfTheTenantButItsRetryDoesNot() {
+        createWithQueue("counted", "counted-copies");
+        var body = "x".repeat(50_000);
+        var tenants = engine.broker().tenants().orElseThrow();
+        var tenant = engine.gate("counted-copies").rules().tenant();
+        publishOnce("counted", "first", body);
+        now(tenants.limit(TenantName.DEFAULT, Map.of(Quota.BYTES, 1024L)));
+        try {
+            publishOnce("counted", "first", body);
+            assertThat(tenant.rate().nanosUntilFree()).isZero();
+
+            publishOnce("counted", "second", body);
+            assertThat(tenant.rate().nanosUntilFree()).isPositive();
+        } finally {
+            now(tenants.limit(TenantName.DEFAULT, Map.of(Quota.BYTES, (long) Quota.NONE)));
+        }
     }
 
     @Test

@@ -171,7 +171,8 @@ final class MemoryAlarmRuleTest {
 
     @Test
     void unconfirmedSendIsNotLostIfTheBrokerMakesItLarge() throws Exception {
-        queue = "without-size-limit"; // The send creates it.
+        queue = "without-size-limit";
+        engine.server().createQueue(QueueConfiguration.of(queue).setRoutingType(RoutingType.ANYCAST));
         try (var factory = new ActiveMQConnectionFactory(
                         "tcp://127.0.0.1:" + engine.port() + "?minLargeMessageSize=9999999");
                 var context =

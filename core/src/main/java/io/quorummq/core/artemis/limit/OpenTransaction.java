@@ -74,11 +74,12 @@ public final class OpenTransaction extends TransactionOperationAbstract {
      * calls {@link #endWork}.
      */
     @SuppressWarnings("LockNotBeforeTry")
-    public void beginWork() {
+    public OpenTransaction beginWork() {
         workLock.lock();
         if (isCompleting) {
             isCompleting = false; // The attempt has failed and left the transaction open.
         }
+        return this;
     }
 
     public void endWork() {

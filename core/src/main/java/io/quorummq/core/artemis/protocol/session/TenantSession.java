@@ -520,12 +520,10 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         if (tx == null || autoCommitSends) {
             return route(tx, address, type, message, direct, sender, noAutoCreateQueue, context);
         }
-        var open = track(tx);
-        open.beginWork();
+        var open = track(tx).beginWork();
         try {
-            var failure = open.failure();
-            return failure.isPresent()
-                    ? sendRules.discard(message, failure.get())
+            return open.failure().isPresent()
+                    ? sendRules.discard(message, open.failure().orElseThrow())
                     : route(tx, address, type, message, direct, sender, noAutoCreateQueue, context);
         } finally {
             open.endWork();

@@ -247,7 +247,7 @@ final class ArchitectureTest {
                 .and()
                 .doNotHaveFullyQualifiedName("io.quorummq.control.protocol.RecordComponents")
                 .and()
-                .doNotHaveSimpleName("AmqpDecoderInstaller")
+                .doNotHaveSimpleName("ClassReplacement")
                 .should()
                 .accessTargetWhere(target(nameMatching("setAccessible|trySetAccessible|privateLookupIn")))
                 .check(product);

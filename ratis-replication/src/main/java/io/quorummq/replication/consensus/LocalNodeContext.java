@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.core.reflect.ClassReplacement;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerPort;
@@ -35,6 +36,10 @@ public record LocalNodeContext(
         PeerClient peers,
         LongSupplier nanoTicker,
         HaltHandler halt) {
+    static {
+        ClassReplacement.install(LocalNodeContext.class, ExitUtils.class, "PureJavaCrc32C");
+    }
+
     /**
      * Checks that the peer port is available.
      *

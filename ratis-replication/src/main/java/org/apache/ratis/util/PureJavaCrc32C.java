@@ -6,7 +6,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
- * Shadows the Ratis class of the same name when it comes first on the class path, as it does in the distribution. It
+ * Shadows the Ratis class of the same name, and is installed by {@code LocalNodeContext}. It
  * computes the same checksums with the processor's CRC32C instruction. Ratis checksums every byte of its log on every
  * node.
  */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Access to the private fields of libraries. */
+/** Access to the private fields of libraries, and the replacement of their classes. */
 @NullMarked
 package io.quorummq.core.reflect;
 

@@ -4,9 +4,12 @@ package io.quorummq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.localcluster.FaultPrerequisite;
+import io.quorummq.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +66,9 @@ final class LauncherTest {
     @BeforeEach
     void install(@TempDir Path temporary) throws IOException {
         directory = temporary.toRealPath();
-        lib = write("my app/lib/broker.jar", "").getParent();
+        lib = write("my app/lib/artemis-server-1.jar", "").getParent();
         write("my app/lib/picocli-1.jar", "");
-        write("my app/lib/load-tools-1.jar", "");
+        write("my app/lib/new-library-1.jar", "");
         write(script, Files.readString(Path.of(LAUNCHER)));
         write("jdk/bin/java", JAVA);
         useJava("17.0.1");
@@ -76,7 +79,7 @@ final class LauncherTest {
         write("my app/lib/distribution-1.jar", "");
         write("my app/lib/distribution-2.jar", "");
 
-        assertThat(launchExpecting(2, "run")).contains("both distribution-1.jar and distribution-2.jar");
+        assertThat(launchExpecting(2, "run")).contains("has the jars of two versions");
     }
 
     @Test
@@ -108,21 +111,38 @@ final class LauncherTest {
         assertThat(made).hasContent("commands");
         assertThat(lib).isDirectoryNotContaining("glob:**/classes-17*");
         assertThat(launch("new-command"))
-                .contains("-XX:SharedArchiveFile=" + made, "picocli-1.jar")
-                .doesNotContain("broker.jar", "BytecodeVerification");
-        assertThat(launch("cluster", "add", "status")).contains(made.toString(), "broker.jar");
+                .contains("-XX:SharedArchiveFile=" + made, "picocli-1.jar", "new-library-1.jar")
+                .doesNotContain("artemis-server-1.jar", "BytecodeVerification");
+        assertThat(launch("cluster", "add", "status")).contains(made.toString(), "artemis-server-1.jar");
         assertThat(launch("run")).doesNotContain(made.toString(), "BytecodeVerification");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"run --home node", "run --home=node", "check --strict node", "config diff --home node"})
-    void jarsOfTheInstanceFollowOursAndPrecedeThoseForPlugins(String command) throws Exception {
+    void jarsOfTheInstanceFollowOurs(String command) throws Exception {
         write("node/lib/plugin.jar", "");
-        var replaceable = write("my app/lib/jackson-databind-2.jar", "");
 
-        assertThat(launch(command.split(" ", -1)))
-                .containsSubsequence("picocli-1.jar:node/lib/plugin.jar", ":" + replaceable)
-                .containsOnlyOnce(":" + replaceable);
+        assertThat(launch(command.split(" ", -1))).contains("picocli-1.jar:node/lib/plugin.jar io.quorummq.Main");
+    }
+
+    @Test
+    void archiveIsFoundWhenTheJarsHaveBecomeOld() throws Exception {
+        FaultPrerequisite.CLOCK.missing().ifPresent(MissingPrerequisite::skipTest);
+        var made = launch("class-archive");
+
+        environment.putAll(
+                Map.of("LD_PRELOAD", "/usr/$LIB/faketime/libfaketime.so.1", "FAKETIME", "+400d", "NO_FAKE_STAT", "1"));
+
+        assertThat(launch("run")).contains("-XX:SharedArchiveFile=" + made).doesNotContain("LD_PRELOAD");
+    }
+
+    @Test
+    void archiveIsNotUsedWithAChangedJar() throws Exception {
+        var made = launch("class-archive");
+
+        Files.setLastModifiedTime(lib.resolve("picocli-1.jar"), FileTime.fromMillis(0));
+
+        assertThat(launch("run")).doesNotContain(made);
     }
 
     @ParameterizedTest

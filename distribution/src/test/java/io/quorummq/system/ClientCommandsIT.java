@@ -71,7 +71,7 @@ final class ClientCommandsIT {
                             .run("queue", "list")
                             .out())
                     .contains("ListOptions source: shared objects file")
-                    .doesNotContain("TortureCommand source");
+                    .doesNotContain("BenchCommand source");
 
             var withZgc =
                     launcher.with(Map.of("QUORUMMQ_JAVA_OPTS", "-XX:+UseZGC")).run("queue", "list");

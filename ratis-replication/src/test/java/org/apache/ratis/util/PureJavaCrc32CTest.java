@@ -3,12 +3,17 @@ package org.apache.ratis.util;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.replication.consensus.LocalNodeContext;
+import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +57,21 @@ final class PureJavaCrc32CTest {
             assertThat(publicMethods(PureJavaCrc32C.class))
                     .as("Ratis changed PureJavaCrc32C; adapt or remove the class that shadows it")
                     .containsExactlyInAnyOrderElementsOf(publicMethods(original));
+        }
+    }
+
+    @Test
+    void replacementIsUsedIfRatisIsFirstOnTheClassPath() throws Exception {
+        var path = new ArrayList<>(
+                List.of(SizeInBytes.class.getProtectionDomain().getCodeSource().getLocation()));
+        for (var entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            path.add(Path.of(entry).toUri().toURL());
+        }
+        try (var node = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            Class.forName(LocalNodeContext.class.getName(), true, node);
+
+            assertThat(node.loadClass(PureJavaCrc32C.class.getName()).getDeclaredFields())
+                    .anyMatch(field -> field.getType() == CRC32C.class);
         }
     }
 

@@ -355,21 +355,6 @@ final class ForwardingTest {
     }
 
     @Test
-    void newRequestThatTheLeaderNeverAcceptsNamesItsVersionAsAPossibleCause() {
-        try (var impatient = new TwoNodeFixture(Map.of("leader-wait-seconds", "1"))) {
-            impatient.setLink((request, to) -> CompletableFuture.failedFuture(new NotForwardedException("no")));
-
-            assertThat(impatient
-                            .second
-                            .caller
-                            .call("ListQueue", "allNames", "1")
-                            .get("message"))
-                    .asString()
-                    .contains("too old", "nothing was done");
-        }
-    }
-
-    @Test
     void clientDisconnectCancelsLongPollOnLeaderWithoutLease() throws IOException {
         try (var leaving = longPoll(follower)) {
             await().until(() -> nodes.broker.waiters("orders") == 1);

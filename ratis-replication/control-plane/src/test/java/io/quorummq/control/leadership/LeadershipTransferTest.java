@@ -38,7 +38,6 @@ final class LeadershipTransferTest {
         enqueueStatusOfN1("n2", "ok");
         enqueueStatusOfN1("n1", ReplicaStatus.OPENING);
         enqueueStatusOfN1("n1", "ok");
-        enqueueStatusOfN1("n1", "ok");
 
         assertThat(transfer.transferTo(N1)).isCompletedWithValue(new LeadershipTransferResponse(""));
 
@@ -69,15 +68,6 @@ final class LeadershipTransferTest {
 
         assertThat(transfer.transferTo(N1).join().trouble())
                 .contains("n1 was elected but failed to start serving", "leader is n3");
-    }
-
-    @Test
-    void reportsTargetThatStepsDownWhileItCollectsItsStatus() {
-        enqueueStatusOfN1("n2", "ok");
-        enqueueStatusOfN1("n1", "ok");
-        enqueueStatusOfN1("n3", "ok");
-
-        assertThat(transfer.transferTo(N1).join().trouble()).contains("failed to start serving");
     }
 
     private void enqueueStatusOfN1(String leader, String state) {

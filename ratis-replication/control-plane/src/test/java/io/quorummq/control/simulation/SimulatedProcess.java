@@ -28,6 +28,7 @@ import io.quorummq.control.placement.tenant.TenantPlacement;
 import io.quorummq.control.protocol.AutoSplitStatus;
 import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.MachineInfo;
+import io.quorummq.control.protocol.MemoryStatus;
 import io.quorummq.control.protocol.OutboxListing;
 import io.quorummq.control.recovery.ShardRecoveryHandler;
 import io.quorummq.control.replica.DataReplicas;
@@ -76,7 +77,8 @@ final class SimulatedProcess {
     private static final Duration HEAL_AFTER = Duration.ofSeconds(10);
     private static final Duration BALANCE_AFTER = Duration.ofSeconds(4);
     private static final StoreSettings SMALL_BLOCKS = new StoreSettings(512, 64);
-    private static final MachineInfo MACHINE = new MachineInfo(0, 0, "", null, null, null);
+    private static final MachineInfo MACHINE =
+            new MachineInfo(0, 0, "", new MemoryStatus(0, 0, "clear"), "simulated", null);
 
     final SimulatedScheduler scheduler;
     final Shards shards = new Shards();

@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.jms.jndi;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorummq.jms.QuorumMqConnectionFactory;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -87,7 +92,7 @@ public final class QuorumMqInitialContextFactory implements InitialContextFactor
         var loaded = new Properties();
         var url = asUrl(location);
         try (var in = url == null ? Files.newInputStream(Path.of(location)) : url.openStream()) {
-            loaded.load(in);
+            loaded.load(new StringReader(text(in.readAllBytes())));
             return loaded;
         } catch (IOException | IllegalArgumentException e) {
             throw withCause(
@@ -95,6 +100,17 @@ public final class QuorumMqInitialContextFactory implements InitialContextFactor
                             + " can be read neither as a properties file nor as a quorummq:// URI: " + e,
                     e);
         }
+    }
+
+    /** Windows tools begin a file with a byte order mark. Without one, Java's rule for properties files applies. */
+    private static String text(byte[] file) {
+        var unmarked = new String(file, ISO_8859_1);
+        if (unmarked.startsWith("\u00EF\u00BB\u00BF")) {
+            return new String(file, UTF_8).substring(1);
+        }
+        return unmarked.startsWith("\u00FF\u00FE") || unmarked.startsWith("\u00FE\u00FF")
+                ? new String(file, UTF_16)
+                : unmarked;
     }
 
     private static @Nullable URL asUrl(String location) {

@@ -9,6 +9,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
 import jakarta.jms.Topic;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -18,6 +19,8 @@ import javax.naming.NameNotFoundException;
 import javax.naming.NamingException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests JNDI lookups, which are the purpose of the factory. All names and locations are defined by the test. */
 @SuppressWarnings("BanJNDI")
@@ -58,6 +61,16 @@ final class QuorumMqInitialContextFactoryTest {
             assertThat(context.lookup("cf")).isInstanceOf(QuorumMqConnectionFactory.class);
             assertThat(((Queue) context.lookup("q")).getQueueName()).isEqualTo("from-file");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aByteOrderMarkNamesTheEncodingOfAFile(Charset encoding) throws NamingException, IOException, JMSException {
+        var file = Files.writeString(directory.resolve("jndi.properties"), "\uFEFFqueue.q=M\u00FCll\r\n", encoding);
+
+        var queue = (Queue) context(Context.PROVIDER_URL, file.toString()).lookup("q");
+
+        assertThat(queue.getQueueName()).isEqualTo("M\u00FCll");
     }
 
     @Test

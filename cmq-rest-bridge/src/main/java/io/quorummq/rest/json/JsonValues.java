@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.JsonTokenId;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
@@ -48,11 +49,11 @@ public final class JsonValues {
             return Json.parse(new JsonParserDelegate(JSON.createParser(text)) {
                 /** A client may give a number as a text, whose digits must stay. */
                 @Override
-                public NumberType getNumberType() throws IOException {
-                    return hasToken(JsonToken.VALUE_NUMBER_FLOAT) ? NumberType.BIG_DECIMAL : super.getNumberType();
+                public int currentTokenId() {
+                    return hasToken(JsonToken.VALUE_NUMBER_FLOAT) ? JsonTokenId.ID_STRING : super.currentTokenId();
                 }
             });
-        } catch (IOException | NumberFormatException e) {
+        } catch (IOException e) {
             throw notAnObject(text);
         }
     }

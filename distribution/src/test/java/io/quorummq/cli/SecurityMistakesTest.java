@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a node does not start with a security mistake, and reports it as {@code check} does. */
 @Isolated("sets a system property")
@@ -127,6 +131,23 @@ final class SecurityMistakesTest {
 
         write("artemis-users.properties", "");
         assertThat(new InstanceValidator(home).errors()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "broker.xml",
+                "broker.properties",
+                "cluster.properties",
+                "credential",
+                "artemis-users.properties",
+                "login.config"
+            })
+    void fileThatCannotBeDecoded(String name) throws IOException {
+        var file = Files.writeString(home.etc().resolve(name), "# f\u00fcr alle\n", ISO_8859_1, CREATE, APPEND);
+
+        assertThatThrownBy(() -> new Node(home, InstantSource.system(), random).close())
+                .hasMessageContainingAll(file.toString(), "is not valid UTF-8 text");
     }
 
     private void assertDoesNotStart(String error) {

@@ -3,6 +3,7 @@ package io.quorummq.tls;
 
 import static io.quorummq.tls.TestAuthority.PASSWORD;
 import static io.quorummq.tls.TestAuthority.inDays;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,6 +24,7 @@ import io.quorummq.tls.TestAuthority.Identity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which certificate real TLS clients get while the files of an acceptor are replaced. */
 @Isolated("captures the log")
@@ -229,6 +233,24 @@ final class AcceptorTlsTest {
         assertAccepted(otherClient);
     }
 
+    @ParameterizedTest
+    @CsvSource({"UTF-8, PEM, s.pem", "UTF-8, PEMCFG, s.pemcfg", "UTF-16LE, PEM, s.pem", "UTF-16LE, PEMCFG, s.pemcfg"})
+    void readsPemFilesThatWindowsSaved(Charset encoding, String type, String store) throws Exception {
+        var other = new TestAuthority("other");
+        var key = writeMarked("tls.key", encoding, first.keyPem());
+        var certificate = writeMarked("tls.crt", encoding, first.certificatePem());
+        writeMarked("s.pemcfg", encoding, ("source.key=" + key + "\nsource.cert=" + certificate).getBytes(UTF_8));
+        writeMarked("s.pem", encoding, first.keyAndCertificatePem());
+        writeMarked("ca.pem", encoding, authority.certificatePem(), other.certificatePem());
+
+        listen("keyStoreType=" + type + ";keyStorePath=DIR/" + store
+                + ";needClientAuth=true;trustStoreType=PEMCA;trustStorePath=DIR/ca.pem");
+
+        assertThat(monitor.loadFailures()).isEmpty();
+        assertAccepted(authority.client(second));
+        assertAccepted(authority.client(other.issue()));
+    }
+
     @Test
     void changedFilesWaitForRestartIfAutoReloadIsDisabled() throws Exception {
         write("s.p12", first.keyStore());
@@ -289,6 +311,15 @@ final class AcceptorTlsTest {
         var file = directory.resolve(name);
         Files.createDirectories(file.getParent());
         return Files.write(file, content);
+    }
+
+    /** Joins the parts, each with its own byte order mark and with the line endings of Windows. */
+    private Path writeMarked(String name, Charset encoding, byte[]... parts) throws IOException {
+        var text = new StringBuilder();
+        for (var part : parts) {
+            text.append('\uFEFF').append(new String(part, UTF_8).replace("\n", "\r\n"));
+        }
+        return write(name, text.toString().getBytes(encoding));
     }
 
     private static byte[] padded(byte[] pem) {

@@ -23,7 +23,17 @@ final class JsonValuesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "null", "[]", "{", "{\"a\":", "{\"a\":[1", "{}{}", "{\"a\":[[[[[[[[[[[[[[[[1]]]]]]]]]]]]]]]]}"})
+    @ValueSource(
+            strings = {
+                "",
+                "null",
+                "[]",
+                "{",
+                "{\"a\":",
+                "{\"a\":[1",
+                "{}{}",
+                "{\"a\":[[[[[[[[[[[[[[[[1]]]]]]]]]]]]]]]]}"
+            })
     void anythingButOneShallowObjectIsRejected(String text) {
         assertThatThrownBy(() -> parse(text)).isInstanceOf(CmqException.class).hasMessageContaining("one JSON object");
     }

@@ -163,7 +163,7 @@ public record TlsFiles(Path directory) {
 
     private static String text(Path file) throws IOException {
         try {
-            return TextFile.read(file);
+            return TextFile.read(file).replace("\uFEFF", ""); // Joined files have a mark each.
         } catch (CharacterCodingException e) {
             throw new IOException(file + " is not in PEM format: " + e.getMessage(), e);
         }

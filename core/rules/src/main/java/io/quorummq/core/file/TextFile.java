@@ -5,6 +5,7 @@ import static java.nio.charset.CodingErrorAction.REPLACE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -25,14 +26,18 @@ public final class TextFile {
      * the content cannot be decoded.
      */
     public static String read(Path file) throws IOException {
+        return read(Files.newInputStream(file));
+    }
+
+    /** Works like {@link #read(Path)} on a file that is already open, and closes it. */
+    public static String read(InputStream file) throws IOException {
         return read(file, UTF_8);
     }
 
     /** Works like {@link #read(Path)}, with another encoding for a file without a byte order mark. */
     @SuppressWarnings("deprecation") // The builder loads many more classes, which every command would wait for.
-    static String read(Path file, Charset unmarked) throws IOException {
-        try (var in = new BOMInputStream(
-                Files.newInputStream(file), ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)) {
+    static String read(InputStream file, Charset unmarked) throws IOException {
+        try (var in = new BOMInputStream(file, ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)) {
             var decoder = (in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : unmarked).newDecoder();
             // UTF-16 without a mark is valid UTF-8 with a NUL in every other place, so both faults are found as NULs.
             var text = decoder.onMalformedInput(REPLACE)

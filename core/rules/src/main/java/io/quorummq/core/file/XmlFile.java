@@ -3,6 +3,7 @@ package io.quorummq.core.file;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.apache.commons.io.input.XmlStreamReader;
@@ -23,8 +24,9 @@ public final class XmlFile {
     public static String read(Path file) throws IOException {
         String text;
         try (var declared = XmlStreamReader.builder().setPath(file).get()) {
+            var charset = Charset.forName(declared.getEncoding());
             text = DECLARED_ENCODING
-                    .matcher(TextFile.read(file, Charset.forName(declared.getEncoding())))
+                    .matcher(TextFile.read(Files.newInputStream(file), charset))
                     .replaceFirst("$1UTF-8");
         }
         // The declaration is replaced with spaces rather than removed, so that the parser reports correct line numbers.

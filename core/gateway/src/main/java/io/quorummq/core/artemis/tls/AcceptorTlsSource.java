@@ -48,6 +48,9 @@ public final class AcceptorTlsSource implements TlsSource<NettyAcceptor> {
     public AcceptorTlsSource(TransportConfiguration acceptor) {
         this.acceptorName = String.valueOf(acceptor.getName());
         this.params = new HashMap<>(acceptor.getParams());
+        if (FILE_OPTIONS.stream().anyMatch(option -> storeType(option).startsWith("PEM"))) {
+            PemKeyStores.install();
+        }
     }
 
     @Override
@@ -71,7 +74,7 @@ public final class AcceptorTlsSource implements TlsSource<NettyAcceptor> {
         for (var option : FILE_OPTIONS) {
             location(option).flatMap(StoreLocations::localFile).ifPresent(file -> {
                 files.add(file);
-                if (PemConfigUtil.PEMCFG_STORE_TYPE.equals(params.get(option.replace("Path", "Type")))) {
+                if (PemConfigUtil.PEMCFG_STORE_TYPE.equals(storeType(option))) {
                     files.addAll(StoreLocations.pemSources(file));
                 }
             });
@@ -191,9 +194,11 @@ public final class AcceptorTlsSource implements TlsSource<NettyAcceptor> {
         } catch (Exception e) {
             defect = Optional.of(message(e));
         }
-        var isPem = String.valueOf(params.get(option.replace("Path", "Type"))).startsWith("PEM");
-        return defect.map(text -> "cannot use " + option + " " + params.get(option) + ": " + text
-                + (isPem ? " (PEM files must be ASCII, without a byte order mark)" : ""));
+        return defect.map(text -> "cannot use " + option + " " + params.get(option) + ": " + text);
+    }
+
+    private String storeType(String option) {
+        return String.valueOf(params.get(option.replace("Path", "Type")));
     }
 
     private Optional<String> location(String option) {

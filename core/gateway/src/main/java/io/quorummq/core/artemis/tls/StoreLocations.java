@@ -10,9 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.activemq.artemis.utils.ClassloadingUtil;
-import org.apache.activemq.artemis.utils.PemConfigUtil;
 
 /** Finds the local files from which Artemis reads a key store, trust store or revocation list. */
 final class StoreLocations {
@@ -42,8 +40,8 @@ final class StoreLocations {
 
     /** Returns the key and certificate files that a store of type PEMCFG refers to. */
     static List<Path> pemSources(Path store) {
-        try (var in = Files.newInputStream(store)) {
-            return Stream.of(PemConfigUtil.parseSources(in))
+        try {
+            return PemKeyStores.sources(PemKeyStores.settings(Files.newInputStream(store))).stream()
                     .sorted()
                     .flatMap(source -> localFile(source.replaceFirst("^(classpath:|file://)", "")).stream())
                     .toList();

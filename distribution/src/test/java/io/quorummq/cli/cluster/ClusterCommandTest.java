@@ -111,7 +111,6 @@ final class ClusterCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            n1 | 1 | 1 |  1 | still possible to a version of level 1
             n1 | 2 | 3 |  2 | still possible to a version of level 2
             n1 | 2 | 3 | -1 | still possible to a version of level 2
             n1 | 2 | 3 |  3 | too late

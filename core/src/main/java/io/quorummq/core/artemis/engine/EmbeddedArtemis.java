@@ -192,6 +192,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 limits,
                 tenants,
                 new DisabledRoutes(server, unreadable),
+                new BridgeRejections(),
                 new RetroactiveWildcards(server),
                 consumerTracker(tenants),
                 new SplitCheck(server, security.owners(), server.owners(), accounts, context.clock(), server.answers()),

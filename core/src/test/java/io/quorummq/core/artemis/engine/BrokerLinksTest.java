@@ -15,6 +15,7 @@ import io.quorummq.core.queue.QueueAttributes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -25,6 +26,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.postoffice.impl.PostOfficeImpl;
+import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.RoutingContext;
@@ -360,6 +362,30 @@ class BrokerLinksTest {
             await().until(() -> attempts.get() >= 24 && far.gate("DLQ").getMessageCount() >= 3);
             assertThat(far.gate("DLQ").getMessageCount()).isBetween(3L, 4L);
             await().until(() -> near.gate("outbox").getMessageCount() == 4);
+        }
+    }
+
+    /** A ping and a stop of the bridge take that lock last, so either would deadlock with the closing thread. */
+    @Test
+    void bridgeClosesItsConnectionAfterARejectionWithoutTheLockForIncomingPackets(
+            @TempDir Path nearHome, @TempDir Path farHome) {
+        var links = LINKS.replace("<user>", "<use-duplicate-detection>false</use-duplicate-detection><user>");
+        try (var far = TestEngine.withBrokerXml(farHome, file -> file.replace("<addresses>", QUEUES));
+                var near = linkedTo(far, nearHome, links)) {
+            limitSize(far, "inbox");
+            var heldLock = new CopyOnWriteArrayList<Boolean>();
+            near.server().registerBrokerPlugin(new ActiveMQServerBridgePlugin() {
+                @Override
+                public void beforeDeliverBridge(Bridge bridge, MessageReference ref) {
+                    var connection = (CoreRemotingConnection) bridge.getForwardingConnection();
+                    connection.addCloseListener(() -> heldLock.add(Thread.holdsLock(connection.getTransferLock())));
+                }
+            });
+
+            near.sendTo("outbox", "x".repeat(2000), Duration.ZERO);
+
+            await().until(() -> heldLock.size() >= 3);
+            assertThat(heldLock).containsOnly(false);
         }
     }
 

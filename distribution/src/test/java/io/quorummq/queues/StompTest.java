@@ -369,6 +369,39 @@ final class StompTest {
         assertThat(client.bodies(1)).containsExactly("new");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "selector:n=1, the selector \"n=1\"",
+        "no-local:true selector:n=1, (n=1) AND",
+        "no-local:false, no selector"
+    })
+    void durableSubscriptionRejectsAnotherSelector(String first, String shown) throws Exception {
+        var subscribe = "SUBSCRIBE id:1 durable-subscription-name:d " + topic + " ";
+        var client = connect();
+        client.confirm(subscribe + first);
+        client.confirm("UNSUBSCRIBE id:1");
+
+        var error = client.request(subscribe + "selector:n=2", "");
+
+        assertError(error, shown);
+        assertError(error, "instead of \"n=2\". Unsubscribe it first");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"selector:(JMSType='a')", "no-local:true selector:JMSType='a'", "ack:auto"})
+    void durableSubscriptionIsResumedWithAnotherSpellingOrWithoutSelector(String second) throws Exception {
+        var subscribe = "SUBSCRIBE id:1 durable-subscription-name:d " + topic + " ";
+        var client = connect();
+        client.confirm(subscribe + "selector:JMSType='a'");
+        client.confirm("UNSUBSCRIBE id:1");
+        client.send(topic + " type:b", "other");
+        client.send(topic + " type:a", "kept");
+
+        client.confirm(subscribe + second);
+
+        assertThat(client.bodies(1)).containsExactly("kept");
+    }
+
     @Test
     void durableSubscriptionStoredAsAnycastIsRepaired() throws Exception {
         var stored = "destination:/queue/%1$s\\c\\c%1$sapp.d".formatted(name);

@@ -65,6 +65,16 @@ public final class SelectorEquivalence {
         }
     }
 
+    /** Works like {@link #areSame}, but ignores the no-local clause of the filter. */
+    public static boolean hasSelector(@Nullable SimpleString filter, SimpleString selector) {
+        try {
+            return filter != null
+                    && (filter.equals(selector) || Parsed.of(filter).selector.equals(Parsed.of(selector).selector));
+        } catch (FilterException invalid) {
+            return false;
+        }
+    }
+
     private record Parsed(
             List<Object> selector,
             boolean isNoLocal,

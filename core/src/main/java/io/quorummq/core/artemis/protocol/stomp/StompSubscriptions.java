@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
+import io.quorummq.core.artemis.message.selector.SelectorEquivalence;
 import io.quorummq.core.artemis.protocol.session.SubscriptionRequest;
 import io.quorummq.core.artemis.protocol.session.TenantSession;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -197,8 +198,8 @@ public final class StompSubscriptions {
             throw error("Topic " + topic + " does not exist");
         }
         var existing = durableName == null ? null : durableQueue(durableName);
-        if (existing != null && !existing.getAddress().equals(topic)) {
-            throw error("Durable subscription " + durableName + " belongs to another topic. Unsubscribe it first");
+        if (existing != null) {
+            requireUnchanged(existing, request, topic);
         }
         var isNew = existing == null && (durableName == null || !isLastQueryIncomplete());
         var queue = existing == null ? createQueue(request, topic, durableName) : existing.getName();
@@ -226,6 +227,26 @@ public final class StompSubscriptions {
             repair(topic, queue);
         }
         return start;
+    }
+
+    /** A request without a selector resumes the subscription with the one that it has. */
+    private void requireUnchanged(QueueQueryResult existing, StompFrame request, SimpleString topic)
+            throws ActiveMQStompException {
+        var subscription = "Durable subscription " + durableName(request);
+        if (!existing.getAddress().equals(topic)) {
+            throw error(subscription + " belongs to another topic. Unsubscribe it first");
+        }
+        var stored = existing.getFilterString();
+        var selector = request.getHeadersMap().getOrDefault(Subscribe.SELECTOR, "");
+        if (!selector.isBlank() && !SelectorEquivalence.hasSelector(stored, SimpleString.of(selector))) {
+            throw new ActiveMQStompException(
+                    connection,
+                    "%s has %s instead of \"%s\". Unsubscribe it first"
+                            .formatted(
+                                    shown(subscription),
+                                    stored == null ? "no selector" : "the selector \"" + shown(stored) + '"',
+                                    shown(selector)));
+        }
     }
 
     /** Returns whether RabbitMQ would give the subscription a queue that is durable or shared. */
@@ -356,6 +377,10 @@ public final class StompSubscriptions {
     }
 
     private ActiveMQStompException error(String message) {
-        return new ActiveMQStompException(connection, LineSanitizer.of(message, NAME_CHARACTERS_MAX));
+        return new ActiveMQStompException(connection, shown(message));
+    }
+
+    private static String shown(CharSequence text) {
+        return LineSanitizer.of(text.toString(), NAME_CHARACTERS_MAX);
     }
 }

@@ -20,6 +20,7 @@ import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.core.server.impl.QueueConfigurationUtils;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,8 +90,8 @@ public final class SessionSubscriptions {
     }
 
     void onBindingQuery(SimpleString address) {
-        // A restored session gets its client ID back only after it has resumed.
-        isUnused = isUnused && !topics.mayUnsubscribe();
+        // A restored session gets its client ID back only after it has resumed. No subscriber names a queue.
+        isUnused = isUnused && !topics.mayUnsubscribe() && !CompositeAddress.isFullyQualified(address);
         finishDeletion(held);
         topics.begin(address);
         last = null;
@@ -119,7 +120,7 @@ public final class SessionSubscriptions {
 
     QueueQueryResult query(SimpleString name) throws Exception {
         var before = topics.end();
-        var topic = before != null && before.wasCreated() ? before.address() : null;
+        var topic = before != null && before.maySubscribe() ? before.address() : null;
         var previous = last;
         last = null;
         irreplaceable = null;

@@ -33,9 +33,9 @@ final class TopicQueries {
      * The client's previous request.
      *
      * @param concealed the true response if the topic was reported as missing, until the client asks to create it
-     * @param wasCreated whether the client has asked to create the topic
+     * @param maySubscribe whether the client has asked to create the topic, or is too old to do so
      */
-    record Query(SimpleString address, @Nullable BindingQueryResult concealed, boolean wasCreated) {}
+    record Query(SimpleString address, @Nullable BindingQueryResult concealed, boolean maySubscribe) {}
 
     TopicQueries(ActiveMQServer server, TenantSession session) {
         this.server = server;
@@ -43,7 +43,7 @@ final class TopicQueries {
     }
 
     void begin(SimpleString address) {
-        previous = new Query(address, null, false);
+        previous = new Query(address, null, isVersion1());
     }
 
     /** Returns the response to the query that has just begun. */
@@ -69,12 +69,18 @@ final class TopicQueries {
                 actual.getDefaultDelayBeforeDispatch());
     }
 
-    /** Returns whether the session is known to belong to a JMS client with a client ID. Artemis 1.x cannot create an address. */
+    /** Returns whether the session is known to belong to a JMS client with a client ID, from version 2 on. */
     boolean mayUnsubscribe() {
         return session.getRemotingConnection() instanceof CoreRemotingConnection connection
-                && connection.getChannelVersion() >= PacketImpl.ADDRESSING_CHANGE_VERSION
+                && !isVersion1()
                 && connection.getClientID() != null
                 && DeletionRules.isJmsSession(server, session);
+    }
+
+    /** Artemis 1.x cannot create an address. */
+    private boolean isVersion1() {
+        return session.getRemotingConnection() instanceof CoreRemotingConnection connection
+                && connection.getChannelVersion() < PacketImpl.ADDRESSING_CHANGE_VERSION;
     }
 
     /** Returns whether the address may have a durable subscription with a selector. */

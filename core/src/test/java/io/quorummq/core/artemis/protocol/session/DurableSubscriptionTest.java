@@ -25,10 +25,12 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.core.client.FailoverEventType;
 import org.apache.activemq.artemis.core.client.impl.ClientSessionInternal;
+import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQSession;
+import org.apache.activemq.artemis.jms.client.ActiveMQTopic;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.Nullable;
@@ -255,6 +257,39 @@ final class DurableSubscriptionTest {
         }
     }
 
+    @Test
+    void version1ClientResumesWithoutCreatingTheTopic() throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
+        var queue = subscriptions().get(0).getName();
+
+        try (var connection = connect(Protocol.CORE, "app")) {
+            var session = shards.shard(0)
+                    .server()
+                    .getSessionByID(coreOf(connection.createSession()).getName());
+            var brokerEnd = (CoreRemotingConnection) session.getRemotingConnection();
+            var version = brokerEnd.getChannelVersion();
+            brokerEnd.setChannelVersion(PacketImpl.ADDRESSING_CHANGE_VERSION - 1);
+            session.executeBindingQuery(SimpleString.of(topic));
+            session.executeQueueQuery(queue);
+            session.deleteQueue(queue);
+            session.createQueue(QueueConfiguration.of(queue).setAddress(topic).setFilterString("(AMQPriority>2)"));
+            brokerEnd.setChannelVersion(version);
+
+            assertThat(subscriptions()).singleElement().returns(1L, Queue::getMessageCount);
+        }
+    }
+
+    @Test
+    void qualifiedNameOfASubscriptionCanBeTheFirstCallAfterAReconnect() throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
+        var qualified = topic + "::" + subscriptions().get(0).getName();
+
+        withReconnectBefore("addressQuery", null, session -> {
+            session.createConsumer(new ActiveMQTopic(qualified));
+            assertThat(subscriptions()).singleElement().returns(1, Queue::getConsumerCount);
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"queueQuery", "deleteQueue"})
     void subscribingAcrossAReconnectFailsAndKeepsTheBacklog(String request) throws Exception {
@@ -289,13 +324,20 @@ final class DurableSubscriptionTest {
         });
     }
 
-    /** Provides a JMS session whose client reconnects right before it first calls that method of its core session. */
     private void withReconnectBefore(String method, ThrowingConsumer<Session> work) throws Exception {
+        withReconnectBefore(method, "app-" + name, work);
+    }
+
+    /** Provides a JMS session whose client reconnects right before it first calls that method of its core session. */
+    private void withReconnectBefore(String method, @Nullable String clientId, ThrowingConsumer<Session> work)
+            throws Exception {
         var url = "tcp://127.0.0.1:" + shards.shard(0).port() + "?reconnectAttempts=-1&retryInterval=50";
         try (var factory = new ActiveMQConnectionFactory(url);
                 var connection =
                         factory.createConnection(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey())) {
-            connection.setClientID("app-" + name);
+            if (clientId != null) {
+                connection.setClientID(clientId);
+            }
             var session = connection.createSession();
             session.createConsumer(session.createQueue("near-idle"));
             var core = coreOf(session);

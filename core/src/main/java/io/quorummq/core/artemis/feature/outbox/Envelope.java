@@ -55,9 +55,10 @@ record Envelope(
     /**
      * Wraps a message that is being routed.
      *
+     * @param sent the same message as its session has admitted it
      * @param isExtraCopy whether a divert has made it in addition to the original, so that it is no dead letter itself
      */
-    static Envelope of(Message message, RoutingContext context, boolean isExtraCopy, FeatureLevel level)
+    static Envelope of(Message message, Message sent, RoutingContext context, boolean isExtraCopy, FeatureLevel level)
             throws Exception {
         var session = context.getServerSession();
         var mark = ForwardMode.markOf(message)
@@ -69,7 +70,7 @@ record Envelope(
         return new Envelope(
                 mark,
                 isClient ? qualified(context.getAddress(message), message) : context.getAddress(message),
-                new Routing(context.getRoutingType(), !isClient || RoutingTypes.isStated(message)),
+                new Routing(context.getRoutingType(), !isClient || RoutingTypes.isStated(sent)),
                 context.isDuplicateDetection() && !isDeadLetter,
                 MessageMapper.dueMillis(message),
                 RelativeDelay.isScheduled(message),
@@ -78,7 +79,7 @@ record Envelope(
                 HopCount.of(context.getTransaction()),
                 level.allows(FeatureLevel.FORWARDED_CONNECTION_ID) ? connectionIdOf(message) : "",
                 level.allows(FeatureLevel.FORWARDED_DROPS),
-                SendTarget.isAdmitted(message));
+                SendTarget.isAdmitted(sent));
     }
 
     private static String connectionIdOf(Message message) {

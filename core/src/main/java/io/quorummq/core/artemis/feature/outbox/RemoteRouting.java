@@ -162,7 +162,7 @@ final class RemoteRouting implements SendStep {
                         "the queue name in " + address + ":: is empty; allowed: ADDRESS::QUEUE");
             }
             checkSize(address, message, routing.isOfDeadLetter());
-            var envelope = Envelope.of(message, context, isExtraCopy(message, routing), level);
+            var envelope = Envelope.of(message, routing.sent(), context, isExtraCopy(message, routing), level);
             var outbox = reserveOutbox(address);
             outbox.store(envelope, clock.millis(), tx);
             context.addQueue(outbox.queue().getAddress(), outbox.queue());

@@ -24,6 +24,7 @@ public final class Routing {
     /** The caller's transaction. The context may have another, which Artemis has begun for a duplicate id. */
     final @Nullable Transaction tx;
 
+    private final Message sent;
     private final @Nullable Routing parent;
     private final @Nullable Divert divert;
     /** Whether a retry returns the message to one queue of its address. Artemis removes that header while it routes. */
@@ -74,6 +75,7 @@ public final class Routing {
             @Nullable Routing parent,
             @Nullable Divert divert) {
         this.origin = origin;
+        this.sent = message;
         this.message = message;
         this.context = context;
         this.address = context.getAddress(message);
@@ -107,6 +109,11 @@ public final class Routing {
     /** Returns the routing of the original, which is this one unless the message is a copy. */
     public Routing root() {
         return root;
+    }
+
+    /** Returns the message with which the routing began. If Artemis replaces it with a large one, that lacks its marks. */
+    public Message sent() {
+        return sent;
     }
 
     public boolean isCopy() {

@@ -44,6 +44,9 @@ final class PlacementCase {
     static final Credential READER = new Credential("reader", "key").withRoles(Set.of("reader"));
     private static final String LARGE = "x".repeat(2000);
 
+    /** The core client sends it in one piece, and the broker replaces it with a large message. */
+    private static final String BEYOND_A_RECORD = "x".repeat(600_000);
+
     private final LinkedShards shards;
     private final String scheme;
     private final TestEngine owner;
@@ -74,14 +77,8 @@ final class PlacementCase {
             now(it.owner.broker().update(queue, TestQueueAttributes.maxMessageBytes(1024)));
             it.attempt(() -> it.send(LARGE));
         }),
-        LIMIT_LOWERED_AFTER_SEND(it -> {
-            var queue = it.owner.create(it.name, QueueAttributes.DEFAULT);
-            var producer = it.transacted.createProducer(it.transacted.createQueue(it.name));
-            producer.send(it.message(LARGE));
-            it.transacted.createProducer(it.transacted.createQueue("DLQ")).close(); // A round trip.
-            now(it.owner.broker().update(queue, TestQueueAttributes.maxMessageBytes(1024)));
-            it.attempt(it.transacted::commit);
-        }),
+        LIMIT_LOWERED_AFTER_SEND(it -> it.lowerLimitAfterSend(LARGE)),
+        LIMIT_LOWERED_AFTER_HUGE(it -> it.lowerLimitAfterSend(BEYOND_A_RECORD)),
         RAISED_LIMITS(it -> {
             var queue = it.owner.create(it.name, TestQueueAttributes.maxMessageBytes(1024));
             it.attempt(() -> it.send(LARGE));
@@ -97,6 +94,10 @@ final class PlacementCase {
             now(it.owner.broker().delete(queue));
             it.attempt(() -> producer.send(it.message("late")));
         }),
+        QUALIFIED_QUEUE_DELETED(it -> it.sendAfterDeletion(RoutingType.ANYCAST, true)),
+        QUALIFIED_QUEUE_GONE(it -> it.sendAfterDeletion(RoutingType.ANYCAST, false)),
+        SUBSCRIPTION_DELETED(it -> it.sendAfterDeletion(RoutingType.MULTICAST, true)),
+        SUBSCRIPTION_GONE(it -> it.sendAfterDeletion(RoutingType.MULTICAST, false)),
         FULL_QUEUE(it -> {
             it.owner.create(it.name, TestQueueAttributes.maxMessages(1));
             it.attempt(() -> it.send("first"));
@@ -219,7 +220,7 @@ final class PlacementCase {
         var url = scheme + "://127.0.0.1:" + shards.shard(0).port();
         ConnectionFactory factory = scheme.equals("amqp")
                 ? new JmsConnectionFactory(url + "?jms.localMessageExpiry=false")
-                : new ActiveMQConnectionFactory(url);
+                : new ActiveMQConnectionFactory(url + "?minLargeMessageSize=2000000");
         try (var connection = factory.createConnection(script.login.secretId(), script.login.secretKey())) {
             connection.start();
             session = connection.createSession();
@@ -247,11 +248,41 @@ final class PlacementCase {
 
     private static long count(TestEngine engine, String queue) {
         var found = engine.server().locateQueue(queue);
-        return found instanceof GateQueue ? total(engine.counts(queue)) : found == null ? 0 : found.getMessageCount();
+        if (found instanceof GateQueue && found.getName().equals(found.getAddress())) {
+            return total(engine.counts(queue));
+        }
+        return found == null ? 0 : found.getMessageCount();
     }
 
     private static long total(QueueCounts counts) {
         return counts.active() + counts.leased() + counts.delayed();
+    }
+
+    private void lowerLimitAfterSend(String body) throws Exception {
+        var queue = owner.create(name, TestQueueAttributes.maxMessageBytes(1 << 20));
+        transacted.createProducer(transacted.createQueue(name)).send(message(body));
+        transacted.createProducer(transacted.createQueue("DLQ")).close(); // A round trip.
+        now(owner.broker().update(queue, TestQueueAttributes.maxMessageBytes(1024)));
+        attempt(transacted::commit);
+    }
+
+    /** Deletes the queue of a producer for {@code ADDRESS::QUEUE}. The address has another queue. */
+    private void sendAfterDeletion(RoutingType type, boolean mayCreate) throws Exception {
+        var address = name + "-address";
+        for (var queue : List.of(name, name + "-other")) {
+            owner.server()
+                    .createQueue(
+                            QueueConfiguration.of(queue).setAddress(address).setRoutingType(type));
+        }
+        configure(address, new AddressSettings().setAutoCreateQueues(mayCreate));
+        var qualified = address + "::" + name;
+        var producer = session.createProducer(
+                type == RoutingType.ANYCAST ? session.createQueue(qualified) : session.createTopic(qualified));
+        producer.send(message("deleted"));
+        awaitArrival(1);
+        owner.server().destroyQueue(SimpleString.of(name));
+        owner.server().getStorageManager().waitOnOperations();
+        attempt(() -> producer.send(message("late")));
     }
 
     private void divertBeyondLimits() throws Exception {
@@ -274,7 +305,7 @@ final class PlacementCase {
     private void expiry() throws Exception {
         var expired = "expired-" + name;
         shards.shard(0).server().createQueue(QueueConfiguration.of(expired).setRoutingType(RoutingType.ANYCAST));
-        configure(new AddressSettings().setExpiryAddress(SimpleString.of(expired)));
+        configure(name, new AddressSettings().setExpiryAddress(SimpleString.of(expired)));
         var fleeting = message("fleeting");
         producer().send(fleeting, DeliveryMode.PERSISTENT, 4, 1);
         send("lasting");
@@ -315,12 +346,12 @@ final class PlacementCase {
     }
 
     private void forbidAutoCreation() {
-        configure(new AddressSettings().setAutoCreateQueues(false).setAutoCreateAddresses(false));
+        configure(name, new AddressSettings().setAutoCreateQueues(false).setAutoCreateAddresses(false));
     }
 
-    private void configure(AddressSettings settings) {
+    private void configure(String address, AddressSettings settings) {
         for (var shard : List.of(0, 1)) {
-            shards.shard(shard).server().getAddressSettingsRepository().addMatch(name, settings);
+            shards.shard(shard).server().getAddressSettingsRepository().addMatch(address, settings);
         }
     }
 

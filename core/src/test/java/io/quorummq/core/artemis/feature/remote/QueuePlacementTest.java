@@ -29,8 +29,13 @@ final class QueuePlacementTest {
             TOO_LARGE_IN_TRANSACTION  | rejected          |
             LOWERED_SIZE_LIMIT        | accepted rejected | stored=1
             LIMIT_LOWERED_AFTER_SEND  | accepted          | stored=1
+            LIMIT_LOWERED_AFTER_HUGE  | accepted          | stored=1
             RAISED_LIMITS             | rejected accepted | stored=1
             DELETED_QUEUE             | accepted rejected |
+            QUALIFIED_QUEUE_DELETED   | accepted          | stored=1
+            QUALIFIED_QUEUE_GONE      | rejected          |
+            SUBSCRIPTION_DELETED      | accepted          | stored=1
+            SUBSCRIPTION_GONE         | rejected          |
             FULL_QUEUE                | accepted rejected | stored=1
             DIVERT_BEYOND_LIMITS      | accepted accepted | stored=2
             MISSING_QUEUE             | rejected          |

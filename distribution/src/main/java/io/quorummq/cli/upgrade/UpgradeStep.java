@@ -22,9 +22,10 @@ enum UpgradeStep {
     MQTT("MQTT"),
     SPREAD_TENANTS_AND_DISKS("Spread tenants and disks"),
     APPLICATIONS("Applications"),
+    PLUGIN_LIBRARIES("Plugin libraries"),
+    OLDER_RELEASES("Releases before 0.5.0"),
     RETENTION("Retention"),
-    SUBSCRIPTION_OWNERS("Subscription owners"),
-    PLUGIN_LIBRARIES("Plugin libraries");
+    SUBSCRIPTION_OWNERS("Subscription owners");
 
     private final String title;
 

@@ -92,7 +92,7 @@ final class UpgradeCheckTest {
             cluster.command("queue", "create", "orders", "retentionSeconds=4d");
 
             assertThat(report(cluster.home("n1")))
-                    .isEqualTo("upgrade step 20 (Retention): these queues delete their messages after four days:"
+                    .isEqualTo("upgrade step 22 (Retention): these queues delete their messages after four days:"
                             + " orders of tenant default");
         }
     }

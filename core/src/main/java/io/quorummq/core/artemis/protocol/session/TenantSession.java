@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.protocol.session;
 
 import io.quorummq.core.artemis.connection.flow.IncomingFlowControl;
-import io.quorummq.core.artemis.feature.remote.ConsumerRequest;
 import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
@@ -25,9 +24,7 @@ import io.quorummq.core.artemis.storage.HeldBody;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
@@ -68,6 +65,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final SessionShardRules shardRules;
     private final SessionQueueRules queueRules;
     private final SessionSendRules sendRules;
+    private final SessionConsumerRules consumerRules;
     private final ForwardedMessages forwarded;
     private final RouterContext routerContext = new RouterContext();
     private final SessionUsage usage;
@@ -76,9 +74,6 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
     private final ClosedConsumerTracker closedConsumers;
     private final SuspendedConsumers suspended;
     private final SessionSubscriptions subscriptions;
-
-    /** The consumers that a protocol has created for its own purposes, without a permission check. */
-    private final Set<Long> uncheckedConsumers = ConcurrentHashMap.newKeySet();
 
     private volatile boolean skipsPermissions;
 
@@ -143,6 +138,7 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         this.shardRules = new SessionShardRules(server, names, connection, protocol);
         this.queueRules = new SessionQueueRules(server, this, admission, names, shardRules, usage);
         this.sendRules = new SessionSendRules(server, this, admission, names, shardRules, queueRules, usage);
+        this.consumerRules = new SessionConsumerRules(this, admission, usage, reconnectTokens);
         this.subscriptions = new SessionSubscriptions(
                 server,
                 this,
@@ -346,66 +342,19 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
             Integer credits,
             boolean enforceSecurity)
             throws Exception {
-        admission.limits().texts().checkSelector(filter, remotingConnection);
-        var returned = reconnectTokens.takeActualName();
-        var name = returned == null ? subscriptions.actualName(requested) : returned;
-        if (browseOnly) {
-            protocol.beforeCreateBrowser();
-        }
-        return suspended.create(id, name, isRestored -> {
-            var queue = names.requireVisibleQueue(name);
-            if (isRestored) {
-                queue = names.placeRestored(queue);
-            }
-            if (queue instanceof Local) {
-                shardRules.requireLocalQueue(queue.name());
-            }
-            usage.addConsumer(id);
-            reconnectTokens.beforeCreateConsumer(requested, name);
-            if (skipsPermissions || !enforceSecurity) {
-                uncheckedConsumers.add(id);
-            }
-            try {
-                if (queue instanceof Remote remote) {
-                    var mayCreate = protocol.consumerCreatesQueue();
-                    var request = new ConsumerRequest(
-                            id,
-                            remote.name(),
-                            filter,
-                            protocol.consumerPriority(priority),
-                            browseOnly,
-                            supportLargeMessage,
-                            credits,
-                            mayCreate,
-                            isRestored);
-                    return add(remote.owners()
-                            .createConsumer(
-                                    request,
-                                    () -> new RemoteConsumer.SessionState(this, callback, started, preAcknowledge)));
-                }
-                var own = names.forArtemis(name, queue);
-                if (!uncheckedConsumers.contains(id)) {
-                    queueRules.admitConsumer(removePrefix(own), browseOnly);
-                }
-                return super.createConsumer(
-                        id,
-                        own,
-                        protocol.consumerSelector(own, filter),
-                        protocol.consumerPriority(priority),
-                        browseOnly,
-                        supportLargeMessage,
-                        credits,
-                        enforceSecurity);
-            } finally {
-                if (locateConsumer(id) == null) {
-                    usage.removeLink(id);
-                    uncheckedConsumers.remove(id);
-                }
-            }
-        });
+        var request = new SessionConsumerRules.Request(
+                id, requested, filter, priority, browseOnly, supportLargeMessage, credits, enforceSecurity);
+        return consumerRules.create(
+                request,
+                (queue, selector, ownPriority) -> super.createConsumer(
+                        id, queue, selector, ownPriority, browseOnly, supportLargeMessage, credits, enforceSecurity));
     }
 
-    private synchronized ServerConsumer add(ServerConsumer consumer) throws Exception {
+    RemoteConsumer.SessionState stateForRemoteConsumer() {
+        return new RemoteConsumer.SessionState(this, callback, started, preAcknowledge);
+    }
+
+    synchronized ServerConsumer add(ServerConsumer consumer) throws Exception {
         if (isClosed()) {
             consumer.close(false);
             throw ActiveMQMessageBundle.BUNDLE.cannotCreateConsumerOnClosedSession(consumer.getQueueName());
@@ -422,14 +371,14 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         if (wasPresent && consumer != null) {
             usage.connection().countClosedConsumer(consumer.getMessagesDelivered());
         }
-        uncheckedConsumers.remove(id);
+        consumerRules.forget(id);
         return wasPresent;
     }
 
     /** Returns the consumers that needed a permission when they were created. */
     public List<ServerConsumer> authorizedConsumers() {
         return getServerConsumers().stream()
-                .filter(consumer -> !uncheckedConsumers.contains(consumer.getID()))
+                .filter(consumer -> consumerRules.needsPermission(consumer.getID()))
                 .toList();
     }
 

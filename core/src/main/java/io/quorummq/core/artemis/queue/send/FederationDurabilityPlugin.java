@@ -27,6 +27,11 @@ public final class FederationDurabilityPlugin implements ActiveMQServerFederatio
     private static final int STORE_SECONDS_MAX = 30;
 
     private final ActiveMQServer server;
+
+    /**
+     * Artemis routes a copy of the message that it shows to this plugin, so only the thread connects the two. No hook reports a
+     * failure, after which the entry stays until the thread takes another message or has ended.
+     */
     private final Map<Thread, StorageOperation> storing = new ConcurrentHashMap<>();
 
     public FederationDurabilityPlugin(ActiveMQServer server) {
@@ -36,6 +41,7 @@ public final class FederationDurabilityPlugin implements ActiveMQServerFederatio
     @Override
     public void beforeFederatedQueueConsumerMessageHandled(FederatedQueueConsumer consumer, Message message) {
         end();
+        storing.keySet().removeIf(thread -> !thread.isAlive());
         storing.put(Thread.currentThread(), new StorageOperation(server));
     }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -190,7 +192,10 @@ final class UnreadableDefinitionsTest {
                         "record over [bridge]",
                         "record a [address-setting]",
                         "record #.b [address-setting]");
-        assertThatThrownBy(() -> engine.send("bypassing")).hasStackTraceContaining("stored filter of divert away");
+        assertThatThrownBy(() -> engine.send("bypassing"))
+                .isInstanceOfSatisfying(
+                        CmqException.class, e -> assertThat(e.error()).isEqualTo(CmqError.TOO_MANY_MESSAGES))
+                .hasMessageContaining("stored filter of divert away");
         var control = server().getActiveMQServerControl();
         control.destroyDivert("away");
         control.destroyBridge("over");

@@ -22,6 +22,7 @@ import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -272,8 +273,8 @@ final class HalfMessageQueue implements HalfMessages {
             policy.check(SendPath.HALF_COMMIT, ApiSend.forward(queue, List.of(message), isDelayed));
             var context = new RoutingContextImpl(tx).setDuplicateDetection(false);
             outcome = MessageRouter.of(server).routeTo(queue, message, Origin.HALF_MESSAGE, context);
-        } catch (CmqException | ActiveMQAddressFullException full) {
-            throw CmqError.CONFIRMATION_FAILED.naming(String.valueOf(full.getMessage()));
+        } catch (CmqException | ActiveMQAddressFullException | SendRejectedException rejection) {
+            throw CmqError.CONFIRMATION_FAILED.naming(String.valueOf(rejection.getMessage()));
         }
         DeletedQueueSendGuard.requireOpen(queue);
         if (outcome instanceof NotStored failure) {

@@ -172,6 +172,8 @@ record MessageTransferService(
             requireStored(MessageRouter.of(server).transfer(stored, Origin.MOVE, context, binding), target.getName());
         } catch (ActiveMQAddressFullException refused) {
             throw CmqError.TOO_MANY_MESSAGES.because("queueName", target.getName());
+        } catch (SendRejectedException rejection) {
+            throw rejection.toCmqError();
         }
     }
 

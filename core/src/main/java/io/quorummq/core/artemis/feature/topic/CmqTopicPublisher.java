@@ -128,8 +128,8 @@ final class CmqTopicPublisher {
             return operation.whenDurable(ids);
         } catch (ActiveMQAddressFullException full) {
             throw CmqError.TOO_MANY_MESSAGES.because("topicName", topic);
-        } catch (SendRejectedException outboxFull) {
-            throw CmqError.TOO_MANY_MESSAGES.explained(String.valueOf(outboxFull.getMessage()));
+        } catch (SendRejectedException rejection) {
+            throw rejection.toCmqError();
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {

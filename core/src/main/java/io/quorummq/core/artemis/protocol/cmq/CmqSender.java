@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.DeletedQueueSendGuard;
 import io.quorummq.core.artemis.queue.send.SendPath;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
+import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.storage.commit.IdempotentSender;
@@ -125,6 +126,8 @@ final class CmqSender {
             throw CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName());
         } catch (ActiveMQAddressFullException full) {
             throw CmqError.TOO_MANY_MESSAGES.because("queueName", queue.getName());
+        } catch (SendRejectedException rejection) {
+            throw rejection.toCmqError();
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {

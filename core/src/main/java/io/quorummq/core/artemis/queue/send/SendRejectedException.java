@@ -41,6 +41,11 @@ public final class SendRejectedException extends ActiveMQException {
                 : forCapacity(limit.message());
     }
 
+    /** Returns error 4410/10240 with the reason, for an HTTP caller whose message a step of the routing has rejected. */
+    public CmqException toCmqError() {
+        return CmqError.TOO_MANY_MESSAGES.explained(String.valueOf(getMessage()));
+    }
+
     boolean isForCapacity() {
         return isForCapacity;
     }

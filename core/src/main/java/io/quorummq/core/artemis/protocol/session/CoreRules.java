@@ -21,12 +21,12 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /** The special cases of the core protocol, whose clients query and create their destinations themselves. */
 record CoreRules(ActiveMQServer server, TenantSession session) implements ProtocolRules {
-    /** The client would create a temporary queue that it cannot find, in order to send to it. */
     @Override
     public boolean translatesSelectors() {
         return true;
     }
 
+    /** The client would create a temporary queue that it cannot find, in order to send to it. */
     @Override
     public Optional<QueueQueryResult> substituteQueue(SimpleString name) {
         return session.remote().flatMap(others -> others.queryTemporary(name)).or(() -> withoutFallback(name));

@@ -157,6 +157,42 @@ final class DuplicateDetectionTest {
                 .doesNotContain("QMQ", "dlqDeliveryFailureCause");
     }
 
+    @Test
+    void deliversMovedCopyThroughAListWithANonDestructiveQueue() throws JMSException {
+        cmq.call("DeclareQueue", Map.of("queueName", "kept", "nonDestructive", "1"))
+                .join();
+        cmq.call("CreateTopic", Map.of("topicName", "events")).join();
+        for (var name : List.of("listed", "aside")) {
+            cmq.createQueue(name, Map.of()).join();
+            cmq.call(
+                            "Subscribe",
+                            Map.of(
+                                    "topicName",
+                                    "events",
+                                    "subscriptionName",
+                                    name,
+                                    "protocol",
+                                    "queue",
+                                    "endpoint",
+                                    name))
+                    .join();
+        }
+        var consumer = consumer("kept,listed");
+        var published = session.createTextMessage("text");
+        session.createProducer(session.createTopic("events")).send(published);
+        assertThat(ids(consumer, 1)).containsExactly(published.getJMSMessageID());
+        // The connection remembers the ID, whereas the broker has no record of it for a new consumer.
+        var next = consumer("kept,listed");
+        consumer.close();
+
+        cmq.call("MoveMessages", Map.of("queueName", "aside", "targetQueue", "listed"))
+                .join();
+
+        var moved = next.receive(PATIENCE);
+        assertThat(moved).isNotNull();
+        assertThat(moved.getJMSMessageID()).isEqualTo(published.getJMSMessageID());
+    }
+
     /** The consumer holds a copy, many other messages and a second copy, and acknowledges the last message that it has received. */
     @ParameterizedTest
     @CsvSource({

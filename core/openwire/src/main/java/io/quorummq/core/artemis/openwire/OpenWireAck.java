@@ -110,6 +110,16 @@ record OpenWireAck(MessageAck command, OpenWireConnection connection) {
 
     /** Returns one consumer per queue, oldest first, or none if their acknowledgements do not remove messages. */
     List<ServerConsumer> consumers() {
+        var all = allConsumers();
+        for (var consumer : all) {
+            if (!removesMessages(consumer)) {
+                return List.of();
+            }
+        }
+        return all;
+    }
+
+    private List<ServerConsumer> allConsumers() {
         var id = command.getConsumerId();
         var session = connection.getSession(id.getParentId());
         if (session == null) {
@@ -118,16 +128,17 @@ record OpenWireAck(MessageAck command, OpenWireConnection connection) {
         var found = new ArrayList<ServerConsumer>();
         for (var consumer : session.getCoreSession().getServerConsumers()) {
             if (consumer.getProtocolData() instanceof AMQConsumer classic && id.equals(classic.getId())) {
-                if (consumer.isBrowseOnly()
-                        || consumer.getQueue().isNonDestructive()
-                        || consumer.getQueueAddress().toString().contains(OpenWire.ADVISORY_PREFIX)) {
-                    return List.of();
-                }
                 found.add(consumer);
             }
         }
         found.sort(Comparator.comparingLong(ServerConsumer::getSequentialID));
         return found;
+    }
+
+    private static boolean removesMessages(ServerConsumer consumer) {
+        return !consumer.isBrowseOnly()
+                && !consumer.getQueue().isNonDestructive()
+                && !consumer.getQueueAddress().toString().contains(OpenWire.ADVISORY_PREFIX);
     }
 
     private static List<Delivery> held(List<ServerConsumer> consumers) {
@@ -171,11 +182,11 @@ record OpenWireAck(MessageAck command, OpenWireConnection connection) {
         return delivery != null && delivery.consumer == consumer.getSequentialID() ? delivery : null;
     }
 
-    /** Returns the message that ends the range, if it is held. */
+    /** Returns the message that ends the range, if it is held and an acknowledgement would remove it. */
     Optional<MessageReference> lastMessage() {
-        var consumers = consumers();
+        var consumers = allConsumers();
         var id = last();
-        return consumers.isEmpty()
+        return consumers.isEmpty() || !removesMessages(sourceOfLast(consumers))
                 ? Optional.empty()
                 : sourceOfLast(consumers)
                         .scanDeliveringReferences(

@@ -17,9 +17,6 @@ import java.util.List;
 final class BrokerClassPath {
     private static final String JARS = "io/quorummq/junit/lib";
 
-    /** This jar comes first, as in the launcher, because it replaces one Ratis class. */
-    private static final String FIRST_JAR = "ratis-replication-";
-
     private BrokerClassPath() {}
 
     /**
@@ -61,9 +58,7 @@ final class BrokerClassPath {
                     + ": build the extension with mvn package");
         }
         try (var jars = Files.list(directory)) {
-            return jars.sorted(Comparator.comparing((Path jar) -> !nameOf(jar).startsWith(FIRST_JAR))
-                            .thenComparing(BrokerClassPath::nameOf))
-                    .toList();
+            return jars.sorted(Comparator.comparing(BrokerClassPath::nameOf)).toList();
         }
     }
 

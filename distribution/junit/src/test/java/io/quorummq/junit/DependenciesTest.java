@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 /** Tests which parts of the product the extension contains. The tests of this module have the same ones. */
 final class DependenciesTest {
     @Test
-    void brokerClassPathStartsWithReplicationAndContainsNoLoadTool() throws IOException {
+    void brokerClassPathContainsTheBrokerButNoLoadTool() throws IOException {
         var names = BrokerClassPath.create().stream()
                 .map(entry -> entry.getFileName().toString())
                 .toList();
 
-        assertThat(names.get(0)).startsWith("ratis-replication-");
+        assertThat(names).anyMatch(name -> name.startsWith("ratis-replication-"));
         assertThat(names).noneMatch(name -> name.startsWith("load-tools-") || name.startsWith("junit-"));
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the launcher gives client commands a minimal class path and their own class-data archive. */
+/** Tests that the launcher gives client commands a shorter class path and their own class-data archive. */
 final class ClientCommandsIT {
     private static final String COMMANDS = """
         queue create q

@@ -11,15 +11,21 @@ import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
 /** The entry point of {@code quorummq-test}. */
 @Command(
         name = "quorummq-test",
-        mixinStandardHelpOptions = true,
         description = "Test a QuorumMQ installation on nodes that are started on this machine.",
         footer = "%nQUORUMMQ_INSTALLATION names the installation (default: the one that this checkout has built).")
 public final class TestToolsMain {
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    boolean isHelpRequested;
+
     private TestToolsMain() {}
 
     /** Runs one command and exits the process with its exit code. */

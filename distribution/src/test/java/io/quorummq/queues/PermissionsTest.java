@@ -442,8 +442,8 @@ final class PermissionsTest {
 
     @Test
     void hashedKeyCannotSignRequests() throws IOException {
-        var stored = CredentialFile.open(node.home().credentials(), System::nanoTime)
-                .find("AKIDmoved")
+        var stored = CredentialFile.open(node.home().credentials())
+                .list().stream().filter(one -> one.secretId().equals("AKIDmoved")).findFirst()
                 .orElseThrow();
 
         for (var key : List.of(KEY, stored.secretKey())) {

@@ -159,7 +159,7 @@ final class RunIT {
                                     .containsKeys("@timestamp", "log.level", "message")));
             assertThat(second.err()).contains("\"ERROR\"", "in use by another node");
             assertThat(log)
-                    .doesNotContain(CredentialFile.open(fresh.resolve("etc/credential"), System::nanoTime)
+                    .doesNotContain(CredentialFile.open(fresh.resolve("etc/credential"))
                             .list()
                             .get(0)
                             .secretKey());

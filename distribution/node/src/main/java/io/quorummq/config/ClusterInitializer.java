@@ -83,7 +83,7 @@ public final class ClusterInitializer {
                 null,
                 PortPlaceholders.of(text(existing.brokerXml())).with(PortSettings.withOffset(portOffset)),
                 text(existing.logConfiguration()),
-                CredentialFile.open(existing.credentials(), System::nanoTime).list());
+                CredentialFile.open(existing.credentials()).list());
         var home = InstanceDirectory.at(directory);
         homes.create(home, instance);
         ArtemisInstance.copySupportingFiles(existing, home);
@@ -142,7 +142,7 @@ public final class ClusterInitializer {
                                 null,
                                 PortPlaceholders.of(text(existing.brokerXml())).with(node.ports()),
                                 text(existing.logConfiguration()),
-                                CredentialFile.open(existing.credentials(), System::nanoTime)
+                                CredentialFile.open(existing.credentials())
                                         .list())));
         var made = write(instances, clusterId, plan, label -> hasSubdirectories ? directory.resolve(label) : directory);
         made.forEach(home -> ArtemisInstance.copySupportingFiles(existing, home));

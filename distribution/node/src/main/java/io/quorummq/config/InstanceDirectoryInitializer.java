@@ -94,7 +94,7 @@ public final class InstanceDirectoryInitializer {
                 throw new ConfigurationException("cannot create " + home.commandUser() + ": " + FileFailure.text(e), e);
             }
         }
-        return CredentialFile.create(home.credentials(), first, System::nanoTime);
+        return CredentialFile.create(home.credentials(), first);
     }
 
     /** Fails unless the path is absent or an empty directory. */

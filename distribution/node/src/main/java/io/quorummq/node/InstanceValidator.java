@@ -203,7 +203,7 @@ public final class InstanceValidator {
 
     /** Those of a node that founds a cluster become the cluster's, and must meet the rules for new users. */
     private void readCredentials() {
-        CredentialFile.open(home.credentials(), System::nanoTime);
+        CredentialFile.open(home.credentials());
         var identity = new IdentityFiles(home.data());
         if (identity.token().isPresent() && identity.identity().isEmpty() && !identity.holdsShards()) {
             new DurableFile(home.credentials())

@@ -63,7 +63,7 @@ final class ConfigFileEncodingTest {
         assertThat(acceptors()).isEqualTo(acceptors);
         assertThat(BrokerConfigFingerprint.of(home.brokerXml(), List.of(), "", 1))
                 .isEqualTo(behaviour);
-        assertThat(CredentialFile.open(home.credentials(), System::nanoTime).list())
+        assertThat(CredentialFile.open(home.credentials()).list())
                 .containsExactly(new Credential("AKIDmine", "keyOfTheTestUser").withRoles(List.of("quorummq-admin")));
         assertThat(new ConfigOverrides(PortSettings.withOffset(1), Map.of(), Map.of()).systemProperties(home))
                 .containsEntry("quorummq.cmq.port", "8084");
@@ -101,7 +101,7 @@ final class ConfigFileEncodingTest {
         Files.writeString(home.credentials(), "\tAKIDmine\u3000 keyOfTheTestUser\u00A0\r\n\r\n");
 
         assertThat(ClusterConfiguration.read(home.cluster())).isEqualTo(cluster);
-        assertThat(CredentialFile.open(home.credentials(), System::nanoTime).list())
+        assertThat(CredentialFile.open(home.credentials()).list())
                 .containsExactly(new Credential("AKIDmine", "keyOfTheTestUser").withFullAccess());
     }
 

@@ -78,7 +78,7 @@ final class InstanceDirectoryInitializerTest {
         var environment = Map.of("QUORUMMQ_SECRET_ID", "AKIDmine", "QUORUMMQ_SECRET_KEY", "keyOfTheTestUser");
         var home = createHome(environment, directory.resolve("home"), 0);
 
-        assertThat(CredentialFile.open(home.credentials(), System::nanoTime).list())
+        assertThat(CredentialFile.open(home.credentials()).list())
                 .containsExactly(new Credential("AKIDmine", "keyOfTheTestUser").withRoles(List.of("quorummq-admin")));
     }
 
@@ -96,7 +96,7 @@ final class InstanceDirectoryInitializerTest {
     void generatedCredentialCanSignRequests() {
         var home = createHome(Map.of(), directory.resolve("home"), 0);
 
-        assertThat(CredentialFile.open(home.credentials(), System::nanoTime).list())
+        assertThat(CredentialFile.open(home.credentials()).list())
                 .singleElement()
                 .satisfies(credential -> assertThat(credential.canSign()).isTrue());
     }

@@ -36,7 +36,7 @@ final class LocalUsers {
         return !Files.exists(home.credentials())
                         || new IdentityFiles(home.data()).identity().isPresent()
                 ? new InCluster(home, connector)
-                : new InFile(home, CredentialFile.open(home.credentials(), System::nanoTime));
+                : new InFile(home, CredentialFile.open(home.credentials()));
     }
 
     /** Edits the credential file of an instance that has never been started. */

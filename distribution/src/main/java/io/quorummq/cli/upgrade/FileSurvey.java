@@ -41,7 +41,7 @@ final class FileSurvey {
         this.home = home;
         this.check = check;
         configuration = BrokerConfiguration.read(home.brokerXml(), home.directory());
-        users = CredentialFile.open(home.credentials(), System::nanoTime).list();
+        users = CredentialFile.open(home.credentials()).list();
     }
 
     /**

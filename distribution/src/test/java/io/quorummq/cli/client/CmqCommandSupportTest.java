@@ -512,7 +512,7 @@ class CmqCommandSupportTest {
 
     private void home(String name, Credential credential) throws IOException {
         var etc = Files.createDirectories(directory.resolve(name).resolve("etc"));
-        CredentialFile.create(etc.resolve("credential"), credential, System::nanoTime);
+        CredentialFile.create(etc.resolve("credential"), credential);
     }
 
     private static String twoMessages(Map<String, String> call) {

@@ -76,7 +76,7 @@ final class ClusterCommandTest {
         addresses.put("n1", N1);
         addresses.put("n2", new NodeAddress("127.0.0.1", 7401));
         new ClusterConfiguration(new UUID(1, 1), "n1", addresses).write(home.cluster());
-        CredentialFile.create(home.credentials(), new Credential("AKIDseed", "seed"), System::nanoTime);
+        CredentialFile.create(home.credentials(), new Credential("AKIDseed", "seed"));
         Files.writeString(home.brokerXml(), brokerXml("<!-- ${quorummq.cmq.port:8080} -->"));
         Files.writeString(home.logConfiguration(), "log");
     }

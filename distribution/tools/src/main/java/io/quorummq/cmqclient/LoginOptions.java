@@ -220,7 +220,7 @@ public final class LoginOptions {
         }
         SocketOwners.trustOwnerOf(home.directory());
         SocketOwners.trustPortsIn(home.openPorts());
-        return CredentialFile.open(home.credentials(), System::nanoTime).list();
+        return CredentialFile.open(home.credentials()).list();
     }
 
     private static String nameIn(Path file) {

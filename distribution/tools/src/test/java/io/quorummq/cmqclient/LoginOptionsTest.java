@@ -25,7 +25,7 @@ final class LoginOptionsTest {
         var first = new InitialCredentialProvider(
                 Map.of("QUORUMMQ_SECRET_ID", "admin", "QUORUMMQ_SECRET_KEY", "keyOfTheTestUser"), new SecureRandom());
         new InstanceDirectoryInitializer(new InstallationDirectory(directory), first).addFirstCredential(home);
-        CredentialFile.open(home.credentials(), System::nanoTime).add(new Credential("AKIDshop", "other"));
+        CredentialFile.open(home.credentials()).add(new Credential("AKIDshop", "other"));
         var options = new LoginOptions(Map.of(), directory, directory);
 
         assertThat(options.login()).isEqualTo(new ClientLogin("admin", "keyOfTheTestUser", true));

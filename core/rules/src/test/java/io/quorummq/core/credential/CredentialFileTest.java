@@ -10,10 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,14 +25,11 @@ final class CredentialFileTest {
     @TempDir
     Path directory;
 
-    private final AtomicLong nanoTime = new AtomicLong();
-
     @Test
     void newFileContainsCredentialAndIsOwnerOnly() throws IOException {
         var credentials = create();
 
-        assertThat(credentials.find("AKIDfirst")).contains(FIRST);
-        assertThat(credentials.find("akidfirst")).isEmpty();
+        assertThat(credentials.list()).containsExactly(FIRST);
         assertThat(permissions(file())).isEqualTo("rw-------");
         assertThat(Files.readString(file()))
                 .startsWith("# ")
@@ -57,7 +52,7 @@ final class CredentialFileTest {
 
         credentials.add(SECOND);
 
-        assertThat(credentials.find("orders")).contains(SECOND);
+        assertThat(credentials.list()).containsExactly(FIRST, SECOND);
         assertThat(open().list()).containsExactly(FIRST, SECOND);
         assertThat(permissions(file())).isEqualTo("rw-------");
         try (var files = Files.list(directory)) {
@@ -73,7 +68,7 @@ final class CredentialFileTest {
 
         credentials.remove("AKIDfirst");
 
-        assertThat(credentials.find("AKIDfirst")).isEmpty();
+        assertThat(credentials.list()).extracting(Credential::secretId).containsExactly("orders");
         assertThat(Files.readString(file())).isEqualTo("# mine\n\n  # the shop\norders \t second-key\n");
     }
 
@@ -119,29 +114,6 @@ final class CredentialFileTest {
     }
 
     @Test
-    void changeByAnotherProcessIsNoticedWithinCheckInterval() {
-        var credentials = create();
-
-        open().add(SECOND);
-        assertThat(credentials.find("orders")).isEmpty();
-
-        nanoTime.addAndGet(10_000_000);
-        assertThat(credentials.find("orders")).contains(SECOND);
-    }
-
-    @Test
-    void lastValidContentStaysInEffectWhenFileBreaks() throws IOException {
-        var credentials = create();
-
-        Files.writeString(file(), "broken\n");
-        assertThat(credentials.list()).containsExactly(FIRST);
-        Files.delete(file());
-        assertThat(credentials.list()).containsExactly(FIRST);
-        Files.writeString(file(), "orders second-key\n");
-        assertThat(credentials.list()).containsExactly(SECOND);
-    }
-
-    @Test
     void malformedFileIsNotOverwritten() throws IOException {
         var credentials = create();
         Files.writeString(file(), "broken\n");
@@ -150,27 +122,6 @@ final class CredentialFileTest {
                 .isInstanceOf(CredentialException.class)
                 .hasMessageContaining("line 1");
         assertThat(Files.readString(file())).isEqualTo("broken\n");
-    }
-
-    @Test
-    void pollReportsRemovedAndChangedCredentialsOnce() throws IOException {
-        var credentials = create();
-        credentials.add(SECOND);
-        var removed = new ArrayList<String>();
-        credentials.onRemoved(secretId -> {
-            throw new IllegalStateException("one listener's failure must not stop the next");
-        });
-        credentials.onRemoved(removed::add);
-        credentials.poll();
-
-        Files.writeString(file(), "AKIDfirst another-key\nAKIDnew key\n");
-        credentials.poll();
-        assertThat(removed).containsExactly("AKIDfirst", "orders");
-
-        credentials.remove("AKIDnew");
-        credentials.poll();
-        credentials.poll();
-        assertThat(removed).containsExactly("AKIDfirst", "orders", "AKIDnew");
     }
 
     @Test
@@ -205,11 +156,11 @@ final class CredentialFileTest {
     }
 
     private CredentialFile create() {
-        return CredentialFile.create(file(), FIRST, nanoTime::get);
+        return CredentialFile.create(file(), FIRST);
     }
 
     private CredentialFile open() {
-        return CredentialFile.open(file(), nanoTime::get);
+        return CredentialFile.open(file());
     }
 
     private Path file() {

@@ -48,7 +48,7 @@ public final class HardeningCheck {
         configuration = BrokerConfiguration.read(home.brokerXml(), home.directory());
         cluster = ClusterConfiguration.read(home.cluster());
         credentials = Files.exists(home.credentials())
-                ? CredentialFile.open(home.credentials(), System::nanoTime).list()
+                ? CredentialFile.open(home.credentials()).list()
                 : List.of();
         network = new NetworkExposure(home, configuration);
         hasSettings = AppliedConfiguration.hadPermissionsIn(home.configurationFiles(), configuration);

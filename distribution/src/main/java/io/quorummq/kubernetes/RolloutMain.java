@@ -21,23 +21,13 @@ public final class RolloutMain {
 
     private RolloutMain() {}
 
-    /** Takes the path of the launcher, and the environment variables that the chart sets. */
+    /**
+     * Takes the path of the launcher, and the environment variables that the chart sets. The ready file exists while the
+     * rollout is complete. The pod's readiness probe tests for it, so Helm waits for that.
+     */
     public static void main(String[] arguments) throws IOException, GeneralSecurityException, InterruptedException {
         var controller = new RolloutMain().controller(arguments[0]);
-        var readyFile = System.getenv("READY_FILE");
-        if (readyFile == null) {
-            // The chart of 0.4.0 runs this program as a Job.
-            while (!controller.reconcile()) {
-                Poller.SYSTEM.sleep(PAUSE);
-            }
-        } else {
-            runForever(controller, Path.of(readyFile));
-        }
-    }
-
-    /** The file exists while the rollout is complete. The pod's readiness probe tests for it, so Helm waits for that. */
-    private static void runForever(RolloutController controller, Path readyFile)
-            throws IOException, InterruptedException {
+        var readyFile = Path.of(variable("READY_FILE"));
         while (true) {
             if (controller.reconcile()) {
                 Files.write(readyFile, new byte[0]);

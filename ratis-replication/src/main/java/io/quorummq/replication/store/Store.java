@@ -3,7 +3,6 @@ package io.quorummq.replication.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The files of one replica, which form the state machine behind the Raft log.
  *
- * <p>{@link #recover}, {@link #apply}, {@link #skip}, {@link #label}, {@link #checkpoint}, {@link #writeBack},
+ * <p>{@link #recover}, {@link #apply}, {@link #skip}, {@link #checkpoint}, {@link #writeBack},
  * {@link #tableHash} and {@link #logTruncatedAfter} must be called on the single apply thread. All other methods may be
  * called from any thread.
  *
@@ -30,11 +28,6 @@ import org.jspecify.annotations.Nullable;
  * contain newer bytes.
  */
 public final class Store implements AutoCloseable {
-    /** The maximum size of a label's key. The next constant limits its value. */
-    public static final int LABEL_KEY_BYTES_MAX = 255;
-
-    public static final int LABEL_VALUE_BYTES_MAX = 1 << 20;
-
     private final Disk disk;
     private final DataFiles data;
     private final Writeback writeback;
@@ -50,7 +43,7 @@ public final class Store implements AutoCloseable {
     private long redoUntil;
     private boolean recoverCalled;
     private volatile long clockMillis;
-    private volatile SortedMap<String, ByteBuffer> labels;
+    private final SortedMap<String, ByteBuffer> labels;
     private volatile LogPosition applied;
     private volatile boolean redoing = true;
     private volatile @Nullable Manifest durable;
@@ -205,37 +198,6 @@ public final class Store implements AutoCloseable {
     /** Advances past a log entry that does not affect the files. */
     public void skip(LogPosition position) {
         orFail("skip to " + position, position, () -> ApplyResult.APPLIED);
-    }
-
-    /**
-     * Applies an entry that sets a label. A label is a value that belongs to the higher layers and is part of the
-     * replicated state. An empty value removes the label.
-     */
-    public void label(LogPosition position, String key, ByteBuffer value) {
-        int keyBytes = key.getBytes(StandardCharsets.UTF_8).length;
-        if (keyBytes > LABEL_KEY_BYTES_MAX || value.remaining() > LABEL_VALUE_BYTES_MAX) {
-            throw new IllegalArgumentException("label " + key + " with a value of " + value.remaining()
-                    + " bytes is too large: keys may have up to " + LABEL_KEY_BYTES_MAX + " bytes and values up to "
-                    + LABEL_VALUE_BYTES_MAX);
-        }
-        orFail("label at " + position, position, () -> {
-            var copy = ByteBuffer.allocate(value.remaining())
-                    .put(value.duplicate())
-                    .flip();
-            var changedLabels = new TreeMap<>(labels);
-            if (copy.hasRemaining()) {
-                changedLabels.put(key, copy.asReadOnlyBuffer());
-            } else {
-                changedLabels.remove(key);
-            }
-            labels = Collections.unmodifiableSortedMap(changedLabels);
-            return ApplyResult.APPLIED;
-        });
-    }
-
-    /** Returns all labels as of the last applied entry. Callers must not move the buffers' positions. */
-    public SortedMap<String, ByteBuffer> labels() {
-        return labels;
     }
 
     /** Returns the cluster time as of the last applied entry. It never goes backward. */

@@ -167,21 +167,6 @@ final class StoreTest {
     }
 
     @Test
-    void labelsArePartOfStateAndHash() {
-        var before = store.tableHash().get();
-        store.label(new LogPosition(1, index++), "members", ByteBuffer.wrap("n1 n2".getBytes(UTF_8)));
-        store.checkpoint().finish();
-
-        var restarted = opened(disk.copy());
-
-        assertThat(restarted.labels()).containsEntry("members", ByteBuffer.wrap("n1 n2".getBytes(UTF_8)));
-        assertThat(restarted.tableHash().get().sha256()).isNotEqualTo(before.sha256());
-        restarted.label(new LogPosition(1, 1), "members", ByteBuffer.allocate(0));
-        assertThat(restarted.labels()).isEmpty();
-        assertThat(restarted.tableHash().get().sha256()).isEqualTo(before.sha256());
-    }
-
-    @Test
     void rejectsReadsUntilReplayHasFinished() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"), write(FIRST, 0, "x"))));
         var restarted = Store.open(disk.copy(), SETTINGS);

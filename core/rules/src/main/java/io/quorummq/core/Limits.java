@@ -84,25 +84,6 @@ public record Limits(
         }
     }
 
-    /** Returns a copy with the given maximum delay. */
-    public Limits withDelay(Duration longest) {
-        return new Limits(
-                queues,
-                batchMessages,
-                batchBytes,
-                messageBytes,
-                longest,
-                deadLetterSources,
-                strictNames,
-                queueDefaults);
-    }
-
-    /** Returns a copy with the given maximum number of queues. */
-    public Limits withQueues(int most) {
-        return new Limits(
-                most, batchMessages, batchBytes, messageBytes, delay, deadLetterSources, strictNames, queueDefaults);
-    }
-
     /** Returns a copy with the given maximum body size. */
     public Limits withMessageBytes(int most) {
         return new Limits(

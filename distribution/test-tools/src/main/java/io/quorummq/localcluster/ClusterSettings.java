@@ -159,19 +159,4 @@ public record ClusterSettings(
                 megabytes,
                 isLogShown);
     }
-
-    /** Returns a copy that does or does not write the nodes' logs to stderr. */
-    public ClusterSettings withLogShown(boolean isShown) {
-        return new ClusterSettings(
-                installation,
-                directory,
-                nodes,
-                spareNodes,
-                shards,
-                needs,
-                javaOptions,
-                properties,
-                diskMegabytes,
-                isShown);
-    }
 }

@@ -32,11 +32,4 @@ record CmqClientEndpoint(URI uri, String host, String path) {
                 ? uri.getHost()
                 : uri.getHost() + ":" + uri.getPort();
     }
-
-    int port() {
-        if (uri.getPort() != -1) {
-            return uri.getPort();
-        }
-        return "https".equals(uri.getScheme()) ? 443 : 80;
-    }
 }

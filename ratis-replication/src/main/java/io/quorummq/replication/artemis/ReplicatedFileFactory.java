@@ -91,10 +91,6 @@ final class ReplicatedFileFactory implements SequentialFileFactory {
         files.sync();
     }
 
-    boolean isFenced() {
-        return files.isFenced();
-    }
-
     /** Returns the number of files that have any content. */
     long nonEmptyFiles() {
         return listFiles(null).stream()

@@ -55,11 +55,6 @@ public final class Membership implements GroupMembership {
         return RaftPeerConverter.members(division.getRaftConf().getCurrentPeers());
     }
 
-    /** Returns the member with the given label, if there is one. */
-    public Optional<Member> labelled(String label) {
-        return members().stream().filter(member -> member.label().equals(label)).findFirst();
-    }
-
     @Override
     public boolean changing() {
         return !division.getRaftConf().getPreviousPeers().isEmpty();

@@ -70,10 +70,6 @@ public final class PeerServiceRegistry {
         services.remove(service.name(), service);
     }
 
-    UUID cluster() {
-        return cluster;
-    }
-
     ServerServiceDefinition definition() {
         return ServerServiceDefinition.builder(PeerProtocol.SERVICE)
                 .addMethod(PeerProtocol.CALL, this::begin)

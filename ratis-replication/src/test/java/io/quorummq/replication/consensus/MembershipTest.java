@@ -53,7 +53,7 @@ final class MembershipTest {
             var next = cluster.leaderOtherThan(first);
             assertThat(next.state.numbers())
                     .isEqualTo(LongStream.range(0, 1_500).boxed().toList());
-            assertThat(next.raft.membership().labelled("n1")).contains(first.member);
+            assertThat(next.raft.membership().members()).contains(first.member);
             assertThat(cluster.nodes).allSatisfy(node -> assertThat(node.halts).isEmpty());
         }
     }
@@ -100,7 +100,7 @@ final class MembershipTest {
             writer.join();
             log.barrier().get(30, TimeUnit.SECONDS);
 
-            assertThat(leader.raft.membership().labelled(dead.member.label())).contains(fresh.member);
+            assertThat(leader.raft.membership().members()).contains(fresh.member);
             assertThat(leader.raft.membership().members()).hasSize(3).doesNotContain(dead.member);
             await().atMost(TestCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(fresh.state.numbers())

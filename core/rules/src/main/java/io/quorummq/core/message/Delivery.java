@@ -25,26 +25,4 @@ public record Delivery(
         int receiveCount,
         Optional<DeadLetter> deadLetter,
         MessageMetadata metadata) {
-    /** Creates the delivery of a message that has no metadata and is not a dead letter. */
-    public Delivery(
-            MessageId id,
-            ReceiptHandle handle,
-            String body,
-            boolean isBase64,
-            Instant enqueued,
-            Instant firstReceived,
-            Instant visibleAgain,
-            int receiveCount) {
-        this(
-                id,
-                handle,
-                body,
-                isBase64,
-                enqueued,
-                firstReceived,
-                visibleAgain,
-                receiveCount,
-                Optional.empty(),
-                MessageMetadata.NONE);
-    }
 }

@@ -145,13 +145,6 @@ public final class CmqQueue {
         });
     }
 
-    /**
-     * Deletes the queue and all its messages. Fails with 4000/10750 while it is the dead-letter queue of another queue.
-     */
-    public CompletionStage<Void> delete() {
-        return queues.delete(queue.name());
-    }
-
     /** Deletes every message of the queue in any state. */
     public CompletionStage<Void> clear() {
         queues.require(broker, Permission.RECEIVE, queue.name());

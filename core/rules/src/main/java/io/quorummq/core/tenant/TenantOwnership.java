@@ -25,9 +25,6 @@ public interface TenantOwnership {
     /** Throws {@link MisroutedException} if this shard owns no part of the tenant, or is a data shard that does not know it. */
     void requireRoutedCorrectly(TenantName name);
 
-    /** Throws {@link MisroutedException} unless this shard owns the tenant-relative name. */
-    void requireRoutedCorrectly(TenantName tenant, String name);
-
     /**
      * Makes this data shard the owner of a new tenant, unless it already has a record of that tenant or has dropped it.
      * The call may be repeated, and may arrive late.

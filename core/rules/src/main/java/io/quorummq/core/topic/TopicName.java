@@ -34,11 +34,6 @@ public record TopicName(TenantName tenant, String value) {
         return tenant.addressOf(value);
     }
 
-    /** Returns whether a topic can have this name. */
-    public static boolean isValid(String value) {
-        return NameRules.isValid(value);
-    }
-
     /** Returns whether the name follows CMQ's own grammar, and is therefore not an extended name. */
     public boolean isCmqName() {
         return NameRules.isCmqName(value);

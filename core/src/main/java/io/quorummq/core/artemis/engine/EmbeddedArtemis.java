@@ -332,11 +332,6 @@ public final class EmbeddedArtemis implements AutoCloseable {
         load();
     }
 
-    /** Starts the engine of shard 0 behind a gateway. */
-    public void start(Gateway gateway) {
-        start(gateway, 0);
-    }
-
     /**
      * Loads the stored state and then serves the gateway's connections for a shard until this engine stops. The TCP acceptors
      * bind no ports and load no key stores.

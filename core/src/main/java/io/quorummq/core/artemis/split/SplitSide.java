@@ -26,11 +26,6 @@ public record SplitSide(TenantName tenant, Optional<NameRange> range, boolean is
     /** Names the broker's own addresses. Both sides must agree on them, even if their nodes' configurations differ. */
     private static final Configuration DEFAULTS = new ConfigurationImpl();
 
-    /** Creates a side of the split of a whole tenant. */
-    public SplitSide(TenantName tenant, boolean isNewShard) {
-        this(tenant, Optional.empty(), isNewShard);
-    }
-
     /**
      * Returns false only for an address that this side does not keep, whichever other tenants exist. Any address may
      * belong to the default tenant, because that depends on the other tenants.

@@ -47,14 +47,6 @@ record ArtemisTenantOwnership(ArtemisTenants tenants, TenantEngine engine, Futur
     }
 
     @Override
-    public void requireRoutedCorrectly(TenantName tenant, String name) {
-        requireRoutedCorrectly(tenant);
-        if (engine.owners().hasRanges(tenant) && engine.of(tenant).tenant().shardOf(name) != shard()) {
-            throw new MisroutedException(tenant, name, shard());
-        }
-    }
-
-    @Override
     public CompletionStage<Optional<Tenant>> adopt(Tenant tenant) {
         return control.call(() -> {
             if (isObsolete(tenant)) {

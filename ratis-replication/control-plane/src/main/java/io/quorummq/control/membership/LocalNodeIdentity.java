@@ -82,10 +82,6 @@ public final class LocalNodeIdentity implements NodeIdentity, NodeService {
         return cluster.self();
     }
 
-    NodeAddress address() {
-        return address;
-    }
-
     @Override
     public Map<String, NodeAddress> others() {
         return cluster.others();

@@ -158,15 +158,6 @@ public final class ClusterCredentials implements Credentials {
         return true;
     }
 
-    /**
-     * Returns whether the cluster has imported a user file, even if its users were removed since.
-     *
-     * @param userFile the result of {@code ArtemisUsers.nameOf}
-     */
-    public boolean hasImported(String userFile) {
-        return UserImportComment.isRecorded(userFile, text());
-    }
-
     /** Returns all current credentials. */
     public List<Credential> list() {
         refresh();

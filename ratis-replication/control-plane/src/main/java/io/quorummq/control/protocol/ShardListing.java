@@ -37,10 +37,6 @@ public record ShardListing(
             ranges = List.copyOf(ranges);
         }
 
-        public Entry(int shard, @Nullable String leader, int replicas, int upToDate, List<String> tenants) {
-            this(shard, leader, replicas, upToDate, tenants, List.of());
-        }
-
         @JsonGetter("tenants")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable

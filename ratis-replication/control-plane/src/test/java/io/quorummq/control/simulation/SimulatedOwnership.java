@@ -57,13 +57,6 @@ record SimulatedOwnership(int shard, EngineFiles files, FutureExecutor control) 
     }
 
     @Override
-    public void requireRoutedCorrectly(TenantName tenant, String name) {
-        if (find(tenant).filter(known -> known.shardOf(name) == shard).isEmpty()) {
-            throw new MisroutedException(tenant, name, shard);
-        }
-    }
-
-    @Override
     public CompletionStage<Optional<Tenant>> adopt(Tenant tenant) {
         return control.call(() -> {
             if (isObsolete(tenant)) {

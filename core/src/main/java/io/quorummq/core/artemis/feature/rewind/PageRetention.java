@@ -68,10 +68,6 @@ final class PageRetention implements PageKeeper {
         return store;
     }
 
-    RetainedPageJournal journal() {
-        return journal;
-    }
-
     ReopenedPages reopened() {
         return reopened;
     }

@@ -5,7 +5,6 @@ import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueDependents;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.queue.EngineContext;
-import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -135,11 +134,6 @@ public final class TopicEngine implements SendStep.Provider, QueueDependents, Ac
      */
     public String ownerOf(TopicName topic) {
         return catalog.find(topic).map(Topic::owner).orElse("");
-    }
-
-    /** Returns the queue of messages waiting to be pushed, if the subscription is a push subscription. */
-    public Optional<GateQueue> queueOf(Subscription subscription) {
-        return subscriptions.queueOf(subscription);
     }
 
     @Override

@@ -37,11 +37,6 @@ public final class StoredFilter implements Filter {
         this.onFailure = onFailure;
     }
 
-    /** Returns a filter with this text that matches nothing. */
-    public static Filter disabled(SimpleString text) {
-        return new StoredFilter(text, null, failure -> {}, () -> false);
-    }
-
     /**
      * Parses and corrects a text that is not empty, without the limits for new filters.
      *

@@ -43,11 +43,6 @@ public final class DuplicateSendHandler implements SendStep, ActiveMQServerQueue
     private final Predicate<String> isRemote;
     private final PendingDuplicateIds pending = new PendingDuplicateIds();
 
-    public DuplicateSendHandler(
-            ActiveMQServer server, DeferredResponses answers, MemoryBudget budget, InstantSource clock) {
-        this(server, answers, budget, clock, address -> false);
-    }
-
     /**
      * Creates the handler of a shard.
      *

@@ -46,7 +46,7 @@ record NamedQueueClient(CmqClient client, String name) {
                 .map(ResponseRow::members);
     }
 
-    /** Returns the queue's balance, unless the node is of an earlier version, denies it, or is still counting. */
+    /** Returns the queue's balance, unless the node denies it or is still counting. */
     Optional<ResponseRow> balance() {
         try {
             return PagedListAction.QUEUES.all(client, Map.of("queueName", name, "withBalance", "1")).stream()

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * @param lastWrite the time of the reader's last write or 0, if its history is to be verified
  */
 record TailRequest(String reader, long afterIndex, int bytesMax, OptionalLong lastWrite) {
-    /** Precedes {@link #lastWrite}, which precedes the request of release 0.4.0. */
+    /** Precedes {@link #lastWrite}, which precedes the rest of the request. */
     private static final long VERIFIED = Long.MIN_VALUE;
 
     byte[] encode() {

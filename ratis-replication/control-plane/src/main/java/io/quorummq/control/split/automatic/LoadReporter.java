@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Responds to the requests of shard 0's leader for this node's load, and for proposals how to split a shard. */
 public final class LoadReporter implements NodeService {
@@ -38,13 +37,13 @@ public final class LoadReporter implements NodeService {
     private final BooleanSupplier isBackingUp;
     private final ProcessorUsage processors;
 
-    /** Says what to divide instead of the queues. An older leader sends only the first. */
-    record ProposalRequest(boolean isByRate, @Nullable Boolean isBySize) {
+    /** Says what to divide instead of the queues. */
+    record ProposalRequest(boolean isByRate, boolean isBySize) {
         Measure measure() {
             if (isByRate) {
                 return Measure.RATE;
             }
-            return Boolean.TRUE.equals(isBySize) ? Measure.SIZE : Measure.QUEUES;
+            return isBySize ? Measure.SIZE : Measure.QUEUES;
         }
     }
 

@@ -81,13 +81,11 @@ record SplitPolicy(AutoSplitSettings settings, boolean movesLeaders, LongFunctio
     /** A split puts no less on any disk while every node has every shard. */
     private Optional<SplitNeed> sizeNeed(ClusterLoad cluster, ShardLoad shard, String leader) {
         var hasSpareNodes = cluster.usableNodes().size() > cluster.placement().copies();
-        return Optional.of(shard.bytes())
-                .filter(bytes -> hasSpareNodes && settings.bytes() > 0 && bytes >= settings.bytes())
-                .map(bytes -> new SplitNeed(
-                        shard,
-                        leader,
-                        Cause.SIZE,
-                        "it stores " + bytes + " bytes; split-bytes is " + settings.bytes()));
+        if (!hasSpareNodes || settings.bytes() <= 0 || shard.bytes() < settings.bytes()) {
+            return Optional.empty();
+        }
+        var reason = "it stores " + shard.bytes() + " bytes; split-bytes is " + settings.bytes();
+        return Optional.of(new SplitNeed(shard, leader, Cause.SIZE, reason));
     }
 
     private static Optional<SplitNeed> loadNeed(ClusterLoad cluster, String node) {

@@ -442,8 +442,9 @@ final class PermissionsTest {
 
     @Test
     void hashedKeyCannotSignRequests() throws IOException {
-        var stored = CredentialFile.open(node.home().credentials())
-                .list().stream().filter(one -> one.secretId().equals("AKIDmoved")).findFirst()
+        var stored = CredentialFile.open(node.home().credentials()).list().stream()
+                .filter(one -> one.secretId().equals("AKIDmoved"))
+                .findFirst()
                 .orElseThrow();
 
         for (var key : List.of(KEY, stored.secretKey())) {

@@ -94,8 +94,7 @@ final class ClientCommandsIT {
 
     private static void assertRemoteCommandsNeedNoInstance(Path directory) throws Exception {
         var home = InstanceDirectory.at(directory.resolve("quorummq-data"));
-        var credential =
-                CredentialFile.open(home.credentials()).list().get(0);
+        var credential = CredentialFile.open(home.credentials()).list().get(0);
         var pipeline = DistributionLauncher.assembled(Files.createDirectory(directory.resolve("elsewhere")))
                 .with(Map.of(
                         "QUORUMMQ_SECRET_ID", credential.secretId(), "QUORUMMQ_SECRET_KEY", credential.secretKey()));

@@ -96,7 +96,10 @@ final class RunningNode implements AutoCloseable {
     Credential credential() {
         var id = findInOutput("secretId +(\\S+)");
         var file = Path.of(findInOutput("secretKey +in (.+)"));
-        return CredentialFile.open(file).list().stream().filter(one -> one.secretId().equals(id)).findFirst().orElseThrow();
+        return CredentialFile.open(file).list().stream()
+                .filter(one -> one.secretId().equals(id))
+                .findFirst()
+                .orElseThrow();
     }
 
     CmqClient client() {

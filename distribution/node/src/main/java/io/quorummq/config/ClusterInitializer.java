@@ -142,8 +142,7 @@ public final class ClusterInitializer {
                                 null,
                                 PortPlaceholders.of(text(existing.brokerXml())).with(node.ports()),
                                 text(existing.logConfiguration()),
-                                CredentialFile.open(existing.credentials())
-                                        .list())));
+                                CredentialFile.open(existing.credentials()).list())));
         var made = write(instances, clusterId, plan, label -> hasSubdirectories ? directory.resolve(label) : directory);
         made.forEach(home -> ArtemisInstance.copySupportingFiles(existing, home));
         return made;

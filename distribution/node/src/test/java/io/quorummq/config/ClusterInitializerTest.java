@@ -78,8 +78,7 @@ final class ClusterInitializerTest {
                         .hasSize(3));
         assertThat(tokens).extracting(token -> token.label()).containsExactly("n1", "n2", "n3");
         assertThat(homes.stream()
-                        .map(home -> CredentialFile.open(home.credentials())
-                                .list())
+                        .map(home -> CredentialFile.open(home.credentials()).list())
                         .distinct())
                 .hasSize(1);
     }

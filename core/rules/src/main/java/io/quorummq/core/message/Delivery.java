@@ -24,5 +24,4 @@ public record Delivery(
         Instant visibleAgain,
         int receiveCount,
         Optional<DeadLetter> deadLetter,
-        MessageMetadata metadata) {
-}
+        MessageMetadata metadata) {}

@@ -164,7 +164,8 @@ final class ClusterCredentialsTest {
 
     @Test
     void remembersImportedFilesAfterTheirUsersAreRemoved() throws IOException {
-        assertThat(UserImportComment.isRecorded("etc/staff.properties", credentials.text())).isFalse();
+        assertThat(UserImportComment.isRecorded("etc/staff.properties", credentials.text()))
+                .isFalse();
         becomeLeader(ADMIN);
         files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.without("admin")))
                 .join();
@@ -172,9 +173,12 @@ final class ClusterCredentialsTest {
         var seed = Files.writeString(directory.resolve("credential-of-n2"), "AKIDfirst key\n");
         var otherNode = new ClusterCredentials(new ClusterFiles(leadership::store), new DurableFile(seed));
 
-        assertThat(UserImportComment.isRecorded("etc/staff.properties", otherNode.text())).isTrue();
-        assertThat(UserImportComment.isRecorded("etc/robots.properties", otherNode.text())).isTrue();
-        assertThat(UserImportComment.isRecorded("etc/artemis-users.properties", otherNode.text())).isFalse();
+        assertThat(UserImportComment.isRecorded("etc/staff.properties", otherNode.text()))
+                .isTrue();
+        assertThat(UserImportComment.isRecorded("etc/robots.properties", otherNode.text()))
+                .isTrue();
+        assertThat(UserImportComment.isRecorded("etc/artemis-users.properties", otherNode.text()))
+                .isFalse();
     }
 
     @Test
@@ -182,8 +186,10 @@ final class ClusterCredentialsTest {
         var text = "AKIDfirst key\n# taken over from artemis-users.properties\n";
         files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text)).join();
 
-        assertThat(UserImportComment.isRecorded("etc/artemis-users.properties", credentials.text())).isTrue();
-        assertThat(UserImportComment.isRecorded("etc/staff.properties", credentials.text())).isFalse();
+        assertThat(UserImportComment.isRecorded("etc/artemis-users.properties", credentials.text()))
+                .isTrue();
+        assertThat(UserImportComment.isRecorded("etc/staff.properties", credentials.text()))
+                .isFalse();
     }
 
     @Test

@@ -17,6 +17,8 @@ import jakarta.jms.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.jms.client.ActiveMQSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -66,6 +68,23 @@ final class MultiProtocolTopicTest {
             assertThat(account.getQueue("all-queue").batchReceiveMessage(16))
                     .extracting((Message message) -> message.msgBody)
                     .containsExactlyElementsOf(all);
+        }
+    }
+
+    @Test
+    void openWireSendCreatesTheDeletedSubscriptionOfItsQualifiedName() throws Exception {
+        try (var core = NODE.core();
+                var classic = NODE.classic("")) {
+            var session = classic.createSession();
+            var producer = session.createProducer(session.createTopic("qualified::qualified-reader"));
+            producer.send(session.createTextMessage("deleted"));
+            var admin = ((ActiveMQSession) core.createSession()).getCoreSession();
+            admin.deleteQueue("qualified-reader");
+
+            producer.send(session.createTextMessage("late"));
+
+            assertThat(admin.queueQuery(SimpleString.of("qualified-reader")).getMessageCount())
+                    .isOne();
         }
     }
 

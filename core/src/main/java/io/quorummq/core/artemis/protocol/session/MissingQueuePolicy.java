@@ -20,20 +20,33 @@ import org.jspecify.annotations.Nullable;
  * and states the kind of destination in a prefix of its name.
  */
 record MissingQueuePolicy(ActiveMQServer server, TenantSession session) {
-    /** The queue of a qualified name is required whatever the routing type, and whatever else its address has. */
+    /** The queue of a qualified name is required whatever the routing type, and whatever else its address has. Artemis
+     * checks it for each send over AMQP and STOMP, but not over core and OpenWire. */
     void require(SimpleString destination, @Nullable RoutingType routing) throws Exception {
         if (CompositeAddress.isFullyQualified(destination)
                 && server.locateQueue(CompositeAddress.extractQueueName(
                                 session.names().queue(destination)))
                         == null) {
             var type = routing != null ? routing : QueueAddress.defaultTypeAt(server, destination);
-            if (session.checkAutoCreate(QueueConfiguration.of(destination).setRoutingType(type))
-                    == AutoCreateResult.NOT_FOUND) {
+            if (!mayBeCreated(destination, type)
+                    || session.checkAutoCreate(
+                                    QueueConfiguration.of(destination).setRoutingType(type))
+                            == AutoCreateResult.NOT_FOUND) {
                 reject(destination);
             }
         } else if (routing == null) {
             requireQueue(destination);
         }
+    }
+
+    /** OpenWire responds at once after a failed attempt, even if the message then becomes a dead letter. */
+    private boolean mayBeCreated(SimpleString destination, RoutingType type) {
+        var address = CompositeAddress.extractAddressName(destination);
+        var settings = server.getAddressSettingsRepository().getMatch(address.toString());
+        var known = server.getAddressInfo(address);
+        return settings.isAutoCreateQueues()
+                && (settings.isAutoCreateAddresses()
+                        || (known != null && known.getRoutingTypes().contains(type)));
     }
 
     /** Does nothing for a topic, or if another queue or a divert takes the message. A listener is no substitute. */

@@ -152,7 +152,7 @@ record SessionSendRules(
                 return Optional.empty();
             }
             checkDestination(bare, isHalf);
-            if ((usage.isCore() || shardRules.protocol() instanceof OpenWireRules) && !shardRules.isRemote(bare)) {
+            if ((usage.isCore() || usage.isOpenWire()) && !shardRules.isRemote(bare)) {
                 new MissingQueuePolicy(server, session).require(bare, session.getRoutingTypeFromPrefix(named, routing));
             }
         } catch (ActiveMQException rejection) {

@@ -41,7 +41,7 @@
     <revision>0.6.0-SNAPSHOT</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <artemis.version>2.57.0</artemis.version>
     <released-artemis.version>2.57.0</released-artemis.version>
     <activemq-client.version>5.19.12</activemq-client.version>
@@ -50,31 +50,31 @@
     <netty.version>4.1.142.Final</netty.version>
     <jetty.version>12.1.16</jetty.version>
     <jersey.version>3.1.12</jersey.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <commons-text.version>1.15.0</commons-text.version>
     <commons-io.version>2.22.0</commons-io.version>
     <picocli.version>4.7.7</picocli.version>
-    <micrometer.version>1.17.0</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <proton.version>0.35.0</proton.version>
-    <protonj2.version>1.0.0</protonj2.version>
+    <protonj2.version>1.5.0</protonj2.version>
     <qpid-jms.version>2.10.0</qpid-jms.version>
     <jakarta-jms.version>3.1.0</jakarta-jms.version>
     <!-- OpenWire needs javax.jms alongside jakarta.jms. Maven resolves only one version of an artifact, so this version is never declared as a dependency. -->
     <javax-jms.version>2.0.3</javax-jms.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <log4j.version>2.26.1</log4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <junit.version>6.1.3</junit.version>
-    <assertj.version>3.27.6</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.10.1</asm.version>
+    <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <cmq-sdk.version>1.0.7</cmq-sdk.version>
     <!-- RerunGuard in test-support, on which every module depends, limits reruns to failures caused by the environment. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
@@ -475,7 +475,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -510,7 +510,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- The optimizing JIT compiler would cost more time than it saves. Some tests block in the common pool. -->
             <argLine>@{argLine} ${test.jvm.options} --add-opens=java.base/java.util=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=64</argLine>
@@ -541,7 +541,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm.options}</argLine>
             <forkCount>2</forkCount>
@@ -575,7 +575,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -596,7 +596,7 @@
             <dependency>
               <groupId>com.puppycrawl.tools</groupId>
               <artifactId>checkstyle</artifactId>
-              <version>12.3.1</version>
+              <version>14.6.0</version>
             </dependency>
           </dependencies>
           <configuration>
@@ -611,7 +611,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>tools-and-dependencies</id>
@@ -621,10 +621,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <bannedDependencies>
                   <excludes>
@@ -640,7 +640,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <!-- Also applies to this parent POM, because the assembly plugin cannot read its unresolved version. -->
@@ -660,7 +660,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>named-tests-exist</id>
@@ -819,7 +819,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.15</version>
+            <version>0.8.16</version>
             <executions>
               <execution>
                 <id>agent</id>
@@ -911,7 +911,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.7.1</version>
+            <version>2.11.1</version>
             <executions>
               <execution>
                 <id>third-party-list</id>
@@ -965,7 +965,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>sources</id>

@@ -102,7 +102,7 @@
       <!-- Used for its STOMP client, which needs only activemq-client. -->
       <groupId>org.apache.activemq</groupId>
       <artifactId>activemq-stomp</artifactId>
-      <version>6.3.3</version>
+      <version>6.4.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -132,7 +132,7 @@
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
-      <version>4.53.0</version>
+      <version>4.55.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -10,6 +10,9 @@
   <name>QuorumMQ JMS adapter</name>
   <properties>
     <release.skipPublishing>false</release.skipPublishing>
+    <!-- This library runs inside existing applications, so it needs no newer Java than Qpid JMS does. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
   <dependencies>
     <dependency>

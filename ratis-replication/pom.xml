@@ -77,7 +77,6 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <version>1.84</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -97,7 +97,7 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
         if (changed.equals(List.of(ACK_TIMEOUT))) {
             // This is the only attribute that a subscription can have.
             var parameters = queue.parameters(changed);
-            var unused = AttributeParams.nativeChanges(parameters); // Validates the value.
+            var _ = AttributeParams.nativeChanges(parameters); // Validates the value.
             plan.call(ImportPhase.ATTRIBUTES, "set " + queue + " " + queue.show(changed), "SetAckTimeout", parameters);
         } else if (!changed.isEmpty()) {
             var hasPolicy = checkAttributes(plan.afterImport(DefinitionSection.QUEUES, queue.name()));

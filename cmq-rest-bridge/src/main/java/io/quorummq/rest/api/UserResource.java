@@ -160,7 +160,7 @@ public final class UserResource {
                 .map(given ->
                         NewKeys.isShort(given) && hasKey(user, given) ? given : NewKeys.checked(user.secretId(), given))
                 .filter(given -> dropsAKey || !hasKey(kept, given));
-        var unused = key.map(user.withoutOlderKey()::withKey); // Validates the key.
+        var _ = key.map(user.withoutOlderKey()::withKey); // Validates the key.
         var roles = roles(call);
         var near = near(call);
         return new Administration.UserChange(

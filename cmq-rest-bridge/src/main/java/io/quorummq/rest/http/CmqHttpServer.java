@@ -98,7 +98,7 @@ public final class CmqHttpServer implements AutoCloseable {
      * Validates the settings without opening any ports. Throws {@link EndpointException} if a key store cannot be used.
      */
     public static void check(RestSettings settings) {
-        var unused = tls(settings);
+        var _ = tls(settings);
     }
 
     /** Starts listening. If any endpoint cannot be opened, closes all of them and throws {@link EndpointException}. */

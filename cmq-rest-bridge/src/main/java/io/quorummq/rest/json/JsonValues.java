@@ -47,7 +47,7 @@ public final class JsonValues {
     public static Map<String, Object> parse(byte[] text) {
         try {
             return Json.parse(new JsonParserDelegate(JSON.createParser(text)) {
-                /** A client may give a number as a text, whose digits must stay. */
+                // A client may give a number as a text, whose digits must stay.
                 @Override
                 public int currentTokenId() {
                     return hasToken(JsonToken.VALUE_NUMBER_FLOAT) ? JsonTokenId.ID_STRING : super.currentTokenId();

@@ -267,6 +267,7 @@ final class ActionExecutor {
             return action != null && action.isReadOnly();
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private boolean isStillLeader() {
             return leader.broker().filter(now -> now == broker).isPresent();
         }

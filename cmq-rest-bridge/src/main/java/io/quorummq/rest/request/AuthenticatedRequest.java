@@ -49,8 +49,6 @@ public record AuthenticatedRequest(
     /** The version of every request that one shard of a spread tenant sends to another. */
     private static final byte FROM_SHARD = 4;
 
-    /** Captures the scheme, and the host with its port. */
-
     /** The parameter with the offset, limit and stride of a {@link Page.Window}, in a request from a shard. */
     private static final String WINDOW = "Window";
 

@@ -102,6 +102,7 @@ final class ForwardedRequestHandler {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality")
         public synchronized void stopWatching(Runnable task) {
             if (whenClosed == task) {
                 whenClosed = null;

@@ -130,6 +130,7 @@ public final class CmqEndPoint extends SocketChannelEndPoint implements ClientCo
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public synchronized void stopWatching(Runnable task) {
         if (whenClosed == task) {
             whenClosed = null;

@@ -43,7 +43,9 @@ record ValueAssertion(Predicate<JsonNode> test, String expected) {
 
     private static Optional<ValueAssertion> ofLimit(JsonNode limit, int allowedSide, boolean isExclusive) {
         return ofNumbers(
-                limit, number -> number.compareTo(limit.decimalValue()) * allowedSide >= (isExclusive ? 1 : 0));
+                limit,
+                number ->
+                        Integer.signum(number.compareTo(limit.decimalValue())) * allowedSide >= (isExclusive ? 1 : 0));
     }
 
     private static Optional<ValueAssertion> ofNumbers(JsonNode value, Predicate<BigDecimal> test) {

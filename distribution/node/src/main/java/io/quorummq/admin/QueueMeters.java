@@ -150,7 +150,7 @@ final class QueueMeters {
             gauge(
                     "quorummq.queue.retention.seconds",
                     "Age at which a queue deletes a message that has not been consumed; 0 if it never does",
-                    unused -> (double) retention.toSeconds());
+                    _ -> (double) retention.toSeconds());
             counter(
                     "quorummq.queue.added",
                     "Messages added to a queue since this node became the leader",
@@ -174,20 +174,17 @@ final class QueueMeters {
             gauge(
                     "quorummq.queue.unacknowledged.age.seconds",
                     "Longest time for which a consumer of a queue has had the same oldest unacknowledged message",
-                    unused -> delivery.unacknowledgedAge(now) / 1000.0);
+                    _ -> delivery.unacknowledgedAge(now) / 1000.0);
             gauge(
                     "quorummq.queue.stuck.consumers",
                     "Consumers that have had the same oldest unacknowledged message for five minutes, in a queue"
                             + " without an acknowledgement timeout",
-                    unused -> delivery.stuckConsumers());
+                    _ -> delivery.stuckConsumers());
             counter(
                     "quorummq.queue.ack.timeouts",
                     "Consumers disconnected by a queue's acknowledgement timeout since this node became the leader",
-                    unused -> (double) delivery.ackTimeouts());
-            gauge(
-                    "quorummq.queue.paused",
-                    "1 if a queue is paused, otherwise 0",
-                    unused -> delivery.isPaused() ? 1 : 0);
+                    _ -> (double) delivery.ackTimeouts());
+            gauge("quorummq.queue.paused", "1 if a queue is paused, otherwise 0", _ -> delivery.isPaused() ? 1 : 0);
         }
 
         void update(QueueSummary summary) {

@@ -64,7 +64,7 @@ record UserFiles(Path users, Path roles) {
         var lines = new LinkedHashMap<String, Entry>();
         forEachLine(roles, findings, line -> {
             // This throws if the role name is invalid.
-            var unused = new Credential("any", "key").withRoles(List.of(line.name()));
+            var _ = new Credential("any", "key").withRoles(List.of(line.name()));
             var earlier = lines.put(line.name(), line);
             if (earlier != null) {
                 findings.accept(ConfigFinding.warning(earlier.place() + ": has no effect, because line " + line.line()

@@ -205,7 +205,7 @@ public final class CredentialCommand implements Runnable {
     }
 
     /** The mutually exclusive options that either generate or supply a new key. */
-    private static final class NewKey {
+    static final class NewKey {
         @Option(names = "--new-key", required = true, description = "Generate a new key and print it")
         private boolean isGenerated;
 

@@ -81,7 +81,7 @@ final class DelayProxy implements AutoCloseable {
     private CompletableFuture<Boolean> pass(Socket from, Socket to) {
         var chunks = new LinkedBlockingQueue<Chunk>(CHUNKS_MAX);
         var pool = new FutureExecutor(threads);
-        var unused = pool.call(() -> {
+        var _ = pool.call(() -> {
             try {
                 var buffer = new byte[CHUNK_BYTES];
                 for (var length = from.getInputStream().read(buffer);

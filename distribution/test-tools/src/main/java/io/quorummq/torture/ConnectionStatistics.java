@@ -10,7 +10,6 @@ import java.util.List;
  * gateways of the nodes.
  */
 final class ConnectionStatistics {
-    private static final String METRIC = "quorummq_gateway_connections{state=\"%s\"";
 
     private int samples;
     private long direct;
@@ -31,7 +30,7 @@ final class ConnectionStatistics {
     private static long count(List<LocalNode> nodes, String state) throws IOException {
         var sum = 0L;
         for (var node : nodes) {
-            sum += (long) node.metric(METRIC.formatted(state));
+            sum += (long) node.metric("quorummq_gateway_connections{state=\"%s\"".formatted(state));
         }
         return sum;
     }

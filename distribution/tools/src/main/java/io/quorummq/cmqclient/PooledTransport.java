@@ -85,7 +85,7 @@ final class PooledTransport implements CmqClientTransport {
             try {
                 call.add(content);
             } catch (IOException tooLong) {
-                var unused = response.abort(tooLong);
+                var _ = response.abort(tooLong);
             }
         }
 

@@ -191,7 +191,7 @@ public final class RestorePoints {
 
     private void verifyManual(Path backup) {
         try {
-            var unused = new BackupFiles(backup).verify(() -> false);
+            var _ = new BackupFiles(backup).verify(() -> false);
         } catch (IOException e) {
             defects.add(FileFailure.text(e));
         }

@@ -106,7 +106,7 @@ public final class StandbyReplica implements Closeable {
     /** The stores do not change between the two calls, because the log is not consistent while a shard is absent. */
     LogFollower.CopyListener copyListener() {
         return new LogFollower.CopyListener() {
-            /** A store that is put aside must be readable without the archive. */
+            // A store that is put aside must be readable without the archive.
             @Override
             public void beforeCopy() throws IOException {
                 awaitCheckpoints();

@@ -69,7 +69,7 @@ final class StoredArchive {
         for (var segment : ArchiveSegment.in(directory, new UUID(0, 0))) {
             try {
                 var owned = new ArchiveSegment(directory, segment.number(), segment.owner());
-                var unused = owned.start();
+                var _ = owned.start();
                 return Optional.of(owned.cluster());
             } catch (IOException e) {
                 failure = e;

@@ -93,7 +93,7 @@ final class PageCleanup extends EnginePageCursorProvider {
     void resume() {
         if (postponed) {
             try {
-                var unused = scheduleCleanup();
+                var _ = scheduleCleanup();
             } catch (RejectedExecutionException e) {
                 LOG.debug(
                         "Could not schedule the page cleanup of address {}; it will run at the next start",

@@ -157,6 +157,7 @@ final class LeaderFailureDetector implements PeerService {
         BackgroundTasks.whenDone(made, (answer, failure) -> onCallEnded(made, now, failure));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void onCallEnded(CompletableFuture<byte[]> ended, Member from, @Nullable Throwable failure) {
         FollowerView leaderless;
         synchronized (this) {

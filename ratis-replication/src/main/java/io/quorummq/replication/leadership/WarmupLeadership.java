@@ -56,6 +56,7 @@ public final class WarmupLeadership implements AutoCloseable {
     }
 
     /** Applies an entry. Runs on the writer's single submitting thread. */
+    @SuppressWarnings("ReferenceEquality")
     private CompletableFuture<Outcome> apply(ByteBuffer entry) {
         var result = store.apply(new LogPosition(TERM, ++index), Entry.decode(entry));
         return CompletableFuture.completedFuture(result == ApplyResult.APPLIED ? Outcome.APPLIED : Outcome.DROPPED);

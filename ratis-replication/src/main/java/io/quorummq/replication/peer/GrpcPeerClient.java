@@ -245,7 +245,7 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
             }
         }
         if (ownThread != null) {
-            var unused = ownThread.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            var _ = ownThread.shutdownGracefully(0, 0, TimeUnit.SECONDS);
         }
     }
 

@@ -125,7 +125,7 @@ final class LinkAcceptor implements ProtocolNegotiator {
                 isChecking = true;
                 var channel = context.channel();
                 channel.config().setAutoRead(false);
-                var unused = SocketOwners.checkPeer(channel.localAddress(), channel.remoteAddress())
+                var _ = SocketOwners.checkPeer(channel.localAddress(), channel.remoteAddress())
                         .whenCompleteAsync((done, failure) -> resume(context, failure), context.executor());
             }
         }
@@ -144,7 +144,7 @@ final class LinkAcceptor implements ProtocolNegotiator {
             } else {
                 LOG.debug("Failed to identify a caller of the peer port", failure);
             }
-            var unused = context.close();
+            var _ = context.close();
         }
 
         @SuppressWarnings("FutureReturnValueIgnored") // A client that does not receive the greeting disconnects.

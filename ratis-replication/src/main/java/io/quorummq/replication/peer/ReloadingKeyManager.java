@@ -31,6 +31,7 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
         this.last = current;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private X509ExtendedKeyManager newest() {
         var found = now.get();
         if (found != current) {

@@ -83,7 +83,7 @@ final class GuardedServer {
             RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() > 0 && !division.getInfo().isFollower()) {
             // A candidate or leader may write entries of its own at any moment. A heartbeat makes it step down first.
-            var unused = server.appendEntriesAsync(RequestCorrections.withoutCommitIndex(request).toBuilder()
+            var _ = server.appendEntriesAsync(RequestCorrections.withoutCommitIndex(request).toBuilder()
                     .clearEntries()
                     .clearPreviousLog()
                     .build());

@@ -174,6 +174,7 @@ public final class Store implements AutoCloseable {
      * Applies one committed entry. Positions must increase. Whether the entry takes effect depends only on its term and
      * sequence number, so every replica decides alike. Any exception makes this replica fail permanently.
      */
+    @SuppressWarnings("ReferenceEquality")
     public ApplyResult apply(LogPosition position, Entry entry) {
         return orFail("apply at " + position, position, () -> {
             var judgement = fence.evaluate(position.term(), entry);

@@ -261,6 +261,7 @@ public final class GroupSchedule<R> {
             return entries.isEmpty() ? null : entries.first();
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private void moveTo(@Nullable Entry<R> entry) {
             position = entry;
             if (entry == null) {

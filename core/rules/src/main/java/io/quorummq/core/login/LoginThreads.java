@@ -81,7 +81,7 @@ final class LoginThreads implements AutoCloseable {
     /** Completes the result outside of the call, because an interrupt would close the files that a listener reads. */
     private static void run(FutureTask<DirectoryUser> call, CompletableFuture<DirectoryUser> result) {
         call.run();
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
         try {
             if (!call.isCancelled()) {
                 result.complete(call.get());

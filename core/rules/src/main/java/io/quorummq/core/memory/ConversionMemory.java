@@ -193,7 +193,7 @@ public final class ConversionMemory {
 
         /** Passes the action to the executor once the memory is granted. */
         public void whenGranted(Executor executor, Runnable action) {
-            var unused = granted.thenRunAsync(action, executor);
+            var _ = granted.thenRunAsync(action, executor);
         }
 
         /**

@@ -626,6 +626,7 @@ public final class CmqQueueService {
         private Optional<Broker> of = Optional.empty();
         private CompletionStage<?> last = CompletableFuture.completedStage(null);
 
+        @SuppressWarnings("ReferenceEquality")
         synchronized <T> CompletionStage<T> run(Broker broker, Supplier<CompletionStage<T>> change) {
             if (of.isEmpty() || of.get() != broker) {
                 of = Optional.of(broker);

@@ -48,13 +48,13 @@ public final class BackgroundTasks {
      * does not stop the schedule.
      */
     public static void every(ScheduledExecutorService timer, Duration pause, Runnable work) {
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 () -> guarded(work), pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Runs the task once after the given delay. */
     public static void after(ScheduledExecutorService timer, Duration pause, Runnable work) {
-        var unused = timer.schedule(() -> guarded(work), pause.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = timer.schedule(() -> guarded(work), pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Runs the task now, and logs whatever it throws as an error. */

@@ -155,7 +155,7 @@ final class GatewayAcceptor extends NettyAcceptor implements LocalAcceptor {
         transfer(channel);
         relayingNode.ifPresent(node -> ConnectionDrain.markRelayed(channel));
         relayingNode.ifPresentOrElse(node -> relayed.put(channel, node), () -> local.add(channel));
-        var unused = channel.closeFuture().addListener(closed -> {
+        var _ = channel.closeFuture().addListener(closed -> {
             local.remove(channel);
             relayed.remove(channel);
         });

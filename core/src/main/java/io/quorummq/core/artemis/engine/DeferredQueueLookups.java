@@ -36,17 +36,16 @@ final class DeferredQueueLookups {
     /** Loads the queue that the first argument of a method names. A method without such an argument concerns all. */
     private static void loadSubject(
             @Nullable Object subject, String method, WildcardConfiguration wildcards, DeferredQueues deferred) {
-        if (subject instanceof SimpleString name && !(method.equals("getMatchingBindings") && wildcards.isWild(name))) {
-            deferred.load(name);
-        } else if (subject instanceof Long id) {
-            deferred.load(id);
-        } else if (subject instanceof AddressInfo address) {
-            deferred.load(address.getName());
-        } else if (subject instanceof Binding binding) {
-            deferred.load(binding.getAddress());
-            deferred.load(binding.getUniqueName());
-        } else {
-            deferred.loadForListing();
+        switch (subject) {
+            case SimpleString name
+            when !(method.equals("getMatchingBindings") && wildcards.isWild(name)) -> deferred.load(name);
+            case Long id -> deferred.load(id);
+            case AddressInfo address -> deferred.load(address.getName());
+            case Binding binding -> {
+                deferred.load(binding.getAddress());
+                deferred.load(binding.getUniqueName());
+            }
+            case null, default -> deferred.loadForListing();
         }
     }
 

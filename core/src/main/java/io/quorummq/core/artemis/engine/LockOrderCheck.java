@@ -100,7 +100,7 @@ final class LockOrderCheck implements EnginePart {
                     .walk(frames -> frames.anyMatch(frame -> methods.contains(frame.getMethodName())));
         }
         var thread = ManagementFactory.getThreadMXBean()
-                .getThreadInfo(new long[] {Thread.currentThread().getId()}, true, false)[0];
+                .getThreadInfo(new long[] {Thread.currentThread().threadId()}, true, false)[0];
         var lockedAt = Arrays.stream(thread.getLockedMonitors())
                 .filter(monitor -> monitor.getIdentityHashCode() == System.identityHashCode(postOffice))
                 .mapToInt(monitor -> monitor.getLockedStackDepth())

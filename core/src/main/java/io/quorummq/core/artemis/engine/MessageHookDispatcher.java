@@ -41,6 +41,7 @@ final class MessageHookDispatcher {
         acceptanceFilters = pluginsOverriding(Set.of("canAccept"));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean matchesPlugins(List<ActiveMQServerMessagePlugin> now) {
         // Plugins are always appended, so any change alters either the size or the last element.
         var size = plugins.size();

@@ -191,8 +191,7 @@ public final class ConnectionUsage {
     public void whenClosed(Runnable action) {
         var channel = channel();
         if (channel.isPresent()) {
-            var unused =
-                    channel.get().closeFuture().addListener(closed -> OffloadedInput.afterInput(channel.get(), action));
+            var _ = channel.get().closeFuture().addListener(closed -> OffloadedInput.afterInput(channel.get(), action));
         } else {
             var isDone = new AtomicBoolean();
             connection.addCloseListener(() -> {

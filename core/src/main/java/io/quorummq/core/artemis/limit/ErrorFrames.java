@@ -37,7 +37,7 @@ final class ErrorFrames {
     static void send(String protocol, Channel channel, LimitExceededException error, boolean isConnecting) {
         if (STOMP.equals(protocol) || isMqtt(protocol)) {
             var frame = STOMP.equals(protocol) ? stomp(error) : mqtt(error, isMqtt5(channel), isConnecting);
-            var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(frame)).addListener(ChannelFutureListener.CLOSE);
+            var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(frame)).addListener(ChannelFutureListener.CLOSE);
         }
     }
 

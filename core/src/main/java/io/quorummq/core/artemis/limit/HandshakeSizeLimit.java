@@ -31,7 +31,7 @@ final class HandshakeSizeLimit extends ChannelInboundHandlerAdapter {
         if (hasProtocol.getAsBoolean()) {
             context.pipeline().remove(this);
         } else if (bytes > BYTES_MAX) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 
@@ -39,7 +39,7 @@ final class HandshakeSizeLimit extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         if (bytes == 0 && failure instanceof IOException) {
-            var unused = context.close();
+            var _ = context.close();
         } else {
             context.fireExceptionCaught(failure);
         }

@@ -62,7 +62,7 @@ public final class StalledConnections implements ActiveMQServerConnectionPlugin 
 
     @Override
     public void afterCreateConnection(RemotingConnection connection) {
-        var unused = outputOf(connection);
+        var _ = outputOf(connection);
     }
 
     /** Returns the output of a connection, or null if it has no socket. */

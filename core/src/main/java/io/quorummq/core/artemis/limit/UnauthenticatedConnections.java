@@ -92,7 +92,7 @@ final class UnauthenticatedConnections {
             removeOldest(
                     Math.max(limits.max(ResourceLimit.UNAUTHENTICATED_CONNECTIONS), free), Long.MAX_VALUE, evicted);
         }
-        var unused = channel.closeFuture().addListener(closed -> remove(channel));
+        var _ = channel.closeFuture().addListener(closed -> remove(channel));
         evicted.forEach(this::close);
     }
 
@@ -151,7 +151,7 @@ final class UnauthenticatedConnections {
     private void close(Channel channel) {
         rejections.reject(
                 ResourceLimit.UNAUTHENTICATED_CONNECTIONS, String.valueOf(ProxyProtocolUtil.getRemoteAddress(channel)));
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     synchronized long size() {

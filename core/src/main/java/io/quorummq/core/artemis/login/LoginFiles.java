@@ -60,7 +60,7 @@ public final class LoginFiles {
         return new TextFileCertificateLoginModule() {
             private boolean normalizes;
 
-            /** With {@code normalise}, Artemis would bypass {@link #load}. */
+            // With {@code normalise}, Artemis would bypass {@link #load}.
             @Override
             public void initialize(
                     Subject subject, CallbackHandler handler, Map<String, ?> state, Map<String, ?> given) {

@@ -99,6 +99,7 @@ final class EngineLastValueQueue extends ReplacingQueue
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void restorePlace(MessageReference ref) {
         try (var all = messageReferences.iterator()) {
             while (all.hasNext()) {

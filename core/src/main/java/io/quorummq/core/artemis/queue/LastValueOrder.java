@@ -118,6 +118,7 @@ final class LastValueOrder {
      *
      * @param tx the transaction that acknowledges this message. Those that it has acknowledged before are left out.
      */
+    @SuppressWarnings("ReferenceEquality")
     synchronized List<MessageReference> takeOlder(MessageReference ref, @Nullable Transaction tx) {
         decide();
         var value = values.get(ref);

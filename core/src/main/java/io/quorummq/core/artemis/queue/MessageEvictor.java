@@ -139,6 +139,7 @@ public final class MessageEvictor {
      *
      * @return false if all other messages are newer, in which case this message has been dropped
      */
+    @SuppressWarnings("ReferenceEquality")
     boolean makeRoomInRing(MessageReference ref) {
         if (queue.getRingSize() < 0 || queue.getPendingMessageCount() < queue.getRingSize()) {
             return true;

@@ -34,6 +34,7 @@ final class NonDurableArrivals {
     }
 
     /** Adds a message to the queue, after the earlier messages of its producer. */
+    @SuppressWarnings("ReferenceEquality")
     void arrive(Runnable addition) {
         var producer = OperationContextImpl.getContext();
         var arrival = new Arrival(addition);

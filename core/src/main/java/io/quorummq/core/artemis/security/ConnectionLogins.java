@@ -159,7 +159,7 @@ public final class ConnectionLogins {
     /** Records a login, and runs the action when the connection has closed. */
     void add(ExternalLogin login, Runnable onClose) {
         established.add(login);
-        var unused = channel.closeFuture().addListener(closed -> onClose.run());
+        var _ = channel.closeFuture().addListener(closed -> onClose.run());
     }
 
     Optional<ExternalLogin> first() {

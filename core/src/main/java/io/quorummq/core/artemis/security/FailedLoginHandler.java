@@ -73,11 +73,11 @@ final class FailedLoginHandler extends ChannelOutboundHandlerAdapter {
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
         for (var message : held) {
-            var unused = context.write(message);
+            var _ = context.write(message);
         }
         context.flush();
         if (isClosing) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

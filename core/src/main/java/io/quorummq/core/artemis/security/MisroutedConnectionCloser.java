@@ -49,7 +49,7 @@ final class MisroutedConnectionCloser {
             }
         });
         BackgroundTasks.after(channel.eventLoop(), OPENWIRE_DELAY, () -> {
-            var unused = channel.close();
+            var _ = channel.close();
         });
     }
 }

@@ -74,7 +74,7 @@ final class AddressRecount {
             queue.finish();
         }
         store.getCursorProvider().counterRebuildDone();
-        var unused = store.getCursorProvider().scheduleCleanup();
+        var _ = store.getCursorProvider().scheduleCleanup();
         return true;
     }
 

@@ -15,6 +15,7 @@ import org.apache.activemq.artemis.utils.collections.ConcurrentLongHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks which paged messages the queues of one address have consumed. */
+@SuppressWarnings("this-escape") // The receivers only keep the reference.
 public class EnginePageCursorProvider extends PageCursorProviderImpl {
     private final PagingStore store;
 

@@ -57,6 +57,7 @@ import org.slf4j.LoggerFactory;
  * Artemis' own paging store, it reads pages in small batches within the node's memory budget, and can keep consumed
  * pages for message replay.
  */
+@SuppressWarnings("this-escape") // The receivers only keep the reference.
 public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessages.Source {
     private static final Logger LOG = LoggerFactory.getLogger(EnginePagingStore.class);
 

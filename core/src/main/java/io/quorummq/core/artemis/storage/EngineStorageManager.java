@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The base of every {@link Storage}'s journals. The bodies of large messages stay within the disk limit, and no property of a
  * large core message can fail the load.
  */
+@SuppressWarnings("this-escape") // The receivers only keep the reference.
 public class EngineStorageManager extends JournalStorageManager implements MessageCopier.Space {
     /** The bodies that sessions are sending, by message id. */
     final Map<Long, HeldBody> heldBodies = new ConcurrentHashMap<>();

@@ -191,6 +191,7 @@ final class SourceJournal {
             return DamageErrors.inJournal(path(file), reason);
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private OpenJournalTransaction transaction(long id) {
             whole();
             var transaction = open.computeIfAbsent(id, unknown -> new OpenJournalTransaction());

@@ -13,7 +13,7 @@ final class NodeMain {
     public static void main(String[] args) {
         // Do not use the helper for background tasks here: its logger would be created before the command has
         // configured logging.
-        var unused = ProcessHandle.current()
+        var _ = ProcessHandle.current()
                 .parent()
                 .map(test -> test.onExit().thenRun(() -> Runtime.getRuntime().halt(1)));
         Main.main(args);

@@ -182,24 +182,24 @@ public final class Console implements Request.Handler, AutoCloseable {
     }
 
     private static void sendError(ConsoleExchange exchange, Throwable failure) {
-        if (failure instanceof ConsoleException rejection) {
-            exchange.respondWithError(rejection.status(), rejection.getMessage());
-        } else if (failure instanceof PeerRejectedException) {
-            exchange.respondWithError(HttpStatus.CONFLICT_409, failure.getMessage());
-        } else if (failure instanceof RejectedExecutionException) {
-            exchange.respondWithError(
-                    HttpStatus.SERVICE_UNAVAILABLE_503, "The console is busy. Try again in a moment.");
-        } else if (failure instanceof NotSentException) {
-            exchange.respondWithError(
-                    HttpStatus.SERVICE_UNAVAILABLE_503, "The leader cannot be reached. Nothing was done.");
-        } else if (failure instanceof IOException || failure instanceof TimeoutException) {
-            exchange.respondWithError(
-                    HttpStatus.SERVICE_UNAVAILABLE_503,
-                    "The leader did not respond. The change may or may not have been applied.");
-        } else {
-            LOG.error("Failed to process a console request; the browser receives HTTP status 500", failure);
-            exchange.respondWithError(
-                    HttpStatus.INTERNAL_SERVER_ERROR_500, "Internal error. See the node's log for details.");
+        switch (failure) {
+            case ConsoleException rejection -> exchange.respondWithError(rejection.status(), rejection.getMessage());
+            case PeerRejectedException _ -> exchange.respondWithError(HttpStatus.CONFLICT_409, failure.getMessage());
+            case RejectedExecutionException _ ->
+                exchange.respondWithError(
+                        HttpStatus.SERVICE_UNAVAILABLE_503, "The console is busy. Try again in a moment.");
+            case NotSentException _ ->
+                exchange.respondWithError(
+                        HttpStatus.SERVICE_UNAVAILABLE_503, "The leader cannot be reached. Nothing was done.");
+            case IOException _, TimeoutException _ ->
+                exchange.respondWithError(
+                        HttpStatus.SERVICE_UNAVAILABLE_503,
+                        "The leader did not respond. The change may or may not have been applied.");
+            default -> {
+                LOG.error("Failed to process a console request; the browser receives HTTP status 500", failure);
+                exchange.respondWithError(
+                        HttpStatus.INTERNAL_SERVER_ERROR_500, "Internal error. See the node's log for details.");
+            }
         }
     }
 

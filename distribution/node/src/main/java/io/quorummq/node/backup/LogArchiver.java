@@ -160,12 +160,12 @@ public final class LogArchiver implements AutoCloseable {
                 pause(PERIOD);
             }
         }
-        var unused = follower.poll();
+        var _ = follower.poll();
         log.finish();
     }
 
     private void pause(Duration time) throws InterruptedException {
-        var unused = stopping.await(time.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = stopping.await(time.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Keeps what follows the last backup before the retention period, or else the oldest backup. */

@@ -108,7 +108,7 @@ record ShardSeal(String id, String owner, boolean isFinal) {
                 file.get().delete();
             }
         } else if (in(files).filter(seal -> seal.id.equals(id)).isEmpty()) {
-            var unused = new ShardSeal(id, ownerOf(shard.cluster(), files.appliedIndex()), false).write(files);
+            var _ = new ShardSeal(id, ownerOf(shard.cluster(), files.appliedIndex()), false).write(files);
         }
         var isDone = id == null
                 ? sealed.isEmpty() && !needsNewEngine

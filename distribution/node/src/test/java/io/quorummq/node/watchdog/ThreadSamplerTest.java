@@ -31,7 +31,7 @@ final class ThreadSamplerTest {
 
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private final ThreadSampler sampler =
-            new ThreadSampler(info -> threads.stream().anyMatch(thread -> thread.getId() == info.getThreadId()));
+            new ThreadSampler(info -> threads.stream().anyMatch(thread -> thread.threadId() == info.getThreadId()));
 
     @AfterEach
     void endThreads() throws InterruptedException {

@@ -101,7 +101,7 @@ final class BacklogFault implements Fault {
     private static long queuedMessages(FaultContext context) throws Exception {
         var messages = new AtomicLong();
         try (var admin = new QueueAdmin(context)) {
-            admin.await("the queues have not been counted", unused -> {
+            admin.await("the queues have not been counted", _ -> {
                 messages.set(countMessages(admin));
                 return true;
             });

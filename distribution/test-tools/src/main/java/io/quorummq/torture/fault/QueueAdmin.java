@@ -76,7 +76,7 @@ final class QueueAdmin implements AutoCloseable {
             return;
         }
         var command = Stream.concat(Stream.of("queue"), Stream.of(words)).toArray(String[]::new);
-        await("'" + what + "' has not completed", unused -> {
+        await("'" + what + "' has not completed", _ -> {
             var cluster = context.cluster();
             var outcome = cluster.command(cluster.awaitLeader(FaultWaits.RECOVERY_MAX), command);
             return outcome.isSuccess()
@@ -100,7 +100,7 @@ final class QueueAdmin implements AutoCloseable {
 
     /** Fails if a call succeeds as if the queue still existed. */
     void requireMissing(String what, Function<CmqClient, CompletableFuture<?>> action) throws Exception {
-        await("'" + what + "' has not received a response", unused -> {
+        await("'" + what + "' has not received a response", _ -> {
             try {
                 var answer = action.apply(cmq).get();
                 throw new FaultFailure("'" + what + "' succeeded although the queue was deleted: " + answer);
@@ -114,7 +114,7 @@ final class QueueAdmin implements AutoCloseable {
     /** Retries a call until it succeeds, and returns its response. Fails on timeout. */
     <T> T callWithRetry(String what, Function<CmqClient, CompletableFuture<T>> call) throws Exception {
         var answers = new ArrayList<T>();
-        await("'" + what + "' has not received a response", unused -> {
+        await("'" + what + "' has not received a response", _ -> {
             answers.add(call.apply(cmq).get());
             return true;
         });

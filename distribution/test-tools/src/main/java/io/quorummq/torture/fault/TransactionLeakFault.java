@@ -118,7 +118,7 @@ final class TransactionLeakFault implements Fault {
      */
     private static void requireCount(FaultContext context, QueueAdmin admin, long committed) throws Exception {
         try {
-            admin.await("the count is wrong", unused -> admin.messagesIn(QUEUE) == committed);
+            admin.await("the count is wrong", _ -> admin.messagesIn(QUEUE) == committed);
         } catch (FaultFailure wrongCount) {
             var reported = admin.messagesIn(QUEUE);
             throw new FaultFailure("queue %s reported %d messages and delivered %d, but %d were committed"

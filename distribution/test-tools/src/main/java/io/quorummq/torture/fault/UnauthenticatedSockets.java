@@ -66,7 +66,7 @@ final class UnauthenticatedSockets implements AutoCloseable {
         channel.socket().setSoTimeout(RESPONSE_MILLIS_MAX);
         try {
             channel.write(ByteBuffer.wrap(SASL_HEADER));
-            var unused = channel.socket().getInputStream().read();
+            var _ = channel.socket().getInputStream().read();
             channel.configureBlocking(false);
         } catch (SocketTimeoutException noResponse) {
             throw noResponse;

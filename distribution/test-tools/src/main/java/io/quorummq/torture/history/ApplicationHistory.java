@@ -111,7 +111,7 @@ public final class ApplicationHistory {
     }
 
     private BitSet seenBy(ClientLibrary library, ConsumerKind kind) {
-        return received.computeIfAbsent(new ConsumerId(library, kind), unused -> new BitSet());
+        return received.computeIfAbsent(new ConsumerId(library, kind), _ -> new BitSet());
     }
 
     /** Returns the libraries that have a producer without a confirmed send that began after the given time. */

@@ -65,12 +65,12 @@ public final class ApplicationReport {
     }
 
     private List<Row> rows(String fault, ClientLibrary library) {
-        var total = totals.computeIfAbsent(library, unused -> new Row());
+        var total = totals.computeIfAbsent(library, _ -> new Row());
         if (fault.equals(NO_FAULT)) {
             return List.of(total);
         }
-        var ofFault = byFault.computeIfAbsent(fault, unused -> new EnumMap<>(ClientLibrary.class));
-        return List.of(total, ofFault.computeIfAbsent(library, unused -> new Row()));
+        var ofFault = byFault.computeIfAbsent(fault, _ -> new EnumMap<>(ClientLibrary.class));
+        return List.of(total, ofFault.computeIfAbsent(library, _ -> new Row()));
     }
 
     private static List<String> describe(Map<String, Occurrences> kinds) {

@@ -18,7 +18,7 @@ final class DeliveryOrderChecker {
 
     /** Records that the consumer has connected or reconnected. */
     void connected(String consumer, long now) {
-        var epochs = consumers.computeIfAbsent(consumer, unused -> new CopyOnWriteArrayList<>());
+        var epochs = consumers.computeIfAbsent(consumer, _ -> new CopyOnWriteArrayList<>());
         epochs.add(new ConnectionEpoch(now, !epochs.isEmpty()));
     }
 
@@ -48,7 +48,7 @@ final class DeliveryOrderChecker {
 
         void received(MessageHistories.MessagePosition message) {
             producers
-                    .computeIfAbsent(message.producer(), unused -> new SequenceNumbers())
+                    .computeIfAbsent(message.producer(), _ -> new SequenceNumbers())
                     .add(message.sequence());
         }
 

@@ -91,7 +91,7 @@ final class HistoryChecker {
         var transaction = life.transaction();
         if (transaction != null && !life.isAcknowledged() && !life.isRolledBack()) {
             openTransactions
-                    .computeIfAbsent(transaction, unused -> new TransactionMessages())
+                    .computeIfAbsent(transaction, _ -> new TransactionMessages())
                     .add(name, life);
         }
     }
@@ -171,12 +171,12 @@ final class HistoryChecker {
     }
 
     private void recordViolation(GuaranteeViolation breach, String name, MessageHistory life) {
-        var all = breaches.computeIfAbsent(breach, unused -> new ViolationCollector());
+        var all = breaches.computeIfAbsent(breach, _ -> new ViolationCollector());
         all.add(all.stories.size() < STORIES_MAX ? life.timeline(name, disturbances) : name);
     }
 
     private void recordViolation(GuaranteeViolation breach, String story) {
-        breaches.computeIfAbsent(breach, unused -> new ViolationCollector()).add(story);
+        breaches.computeIfAbsent(breach, _ -> new ViolationCollector()).add(story);
     }
 
     private record ConflictingDeliveries(ObservedDelivery one, ObservedDelivery other) {}

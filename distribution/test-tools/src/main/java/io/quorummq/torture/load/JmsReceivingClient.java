@@ -57,7 +57,7 @@ final class JmsReceivingClient implements ReceivingClient {
 
     /** Creates the consumer now, so that a durable subscription starts to collect messages. */
     void subscribe() throws JMSException {
-        var unused = consumer();
+        var _ = consumer();
     }
 
     private MessageConsumer consumer() throws JMSException {

@@ -59,7 +59,7 @@ final class JmsSendingClient
                 answers.add(answer);
             }
             for (var answer : answers) {
-                var unused = answer.message().get(ACKNOWLEDGEMENT_SECONDS_MAX, TimeUnit.SECONDS);
+                var _ = answer.message().get(ACKNOWLEDGEMENT_SECONDS_MAX, TimeUnit.SECONDS);
             }
         } catch (JMSException | RuntimeException e) {
             throw link.recordFailure(e);

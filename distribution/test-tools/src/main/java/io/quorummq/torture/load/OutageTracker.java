@@ -70,9 +70,9 @@ public final class OutageTracker {
             return;
         }
         var now = nanoTime.getAsLong();
-        var ofFault = outages.computeIfAbsent(fault, unused -> new EnumMap<>(LoadProtocol.class));
+        var ofFault = outages.computeIfAbsent(fault, _ -> new EnumMap<>(LoadProtocol.class));
         watches.forEach((protocol, watch) ->
-                ofFault.computeIfAbsent(protocol, unused -> new ArrayList<>()).add(watch.longest(now)));
+                ofFault.computeIfAbsent(protocol, _ -> new ArrayList<>()).add(watch.longest(now)));
         fault = "";
     }
 
@@ -113,8 +113,8 @@ public final class OutageTracker {
 
     private synchronized void addTo(Map<String, Map<LoadProtocol, List<Duration>>> all) {
         outages.forEach((name, protocols) -> protocols.forEach(
-                (protocol, rounds) -> all.computeIfAbsent(name, unused -> new EnumMap<>(LoadProtocol.class))
-                        .computeIfAbsent(protocol, unused -> new ArrayList<>())
+                (protocol, rounds) -> all.computeIfAbsent(name, _ -> new EnumMap<>(LoadProtocol.class))
+                        .computeIfAbsent(protocol, _ -> new ArrayList<>())
                         .addAll(rounds)));
     }
 

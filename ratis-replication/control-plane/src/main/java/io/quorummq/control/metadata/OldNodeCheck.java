@@ -102,7 +102,7 @@ public record OldNodeCheck(Map<String, NodeAddress> others, PeerClient peers, In
                         })
                         .exceptionally(notRunning -> Optional.empty()))
                 .toList();
-        var unused = Futures.allOf(obstacles)
+        var _ = Futures.allOf(obstacles)
                 .thenAccept(all ->
                         settled.complete(all.stream().flatMap(Optional::stream).findFirst()));
         return settled;

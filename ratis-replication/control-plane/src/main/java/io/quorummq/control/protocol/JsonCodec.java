@@ -99,7 +99,7 @@ public final class JsonCodec {
 
     /** Loads the classes that parsing a type needs. */
     static void prepare(Class<?> type) {
-        var unused = MAPPER.readerFor(type);
+        var _ = MAPPER.readerFor(type);
     }
 
     private static SimpleModule scalars() {

@@ -33,7 +33,7 @@ record RecoveredFiles(DataDirectory data, Shard shard, ShardRecovery recovery) {
     /** Creates the files with which the new replica begins. */
     void rebuild() throws IOException {
         // Once this directory exists, a repetition takes the shard's directory for an unfinished copy.
-        var unused = data.disk(abandoned());
+        var _ = data.disk(abandoned());
         origin().beginGeneration(data.disk(shard.id().filesDirectory(data.path())), recovery.generation());
         data.sync(shard.id().directory(data.path()));
         data.sync(data.path());

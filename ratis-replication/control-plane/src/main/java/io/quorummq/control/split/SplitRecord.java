@@ -70,7 +70,7 @@ record SplitRecord(ShardSplit split, long term, long clockMillis, Set<Long> tran
         var text = "split=" + split.text() + "\nterm=" + term + "\nclock=" + clockMillis + "\ntransactions="
                 + transactions.stream().sorted().map(String::valueOf).collect(Collectors.joining(" ")) + "\nhash="
                 + hash + "\n";
-        var unused = files.replace(FILE, UTF_8.encode(text));
+        var _ = files.replace(FILE, UTF_8.encode(text));
         files.sync();
     }
 

@@ -21,7 +21,7 @@ final class ChannelMover extends ChannelOutboundHandlerAdapter {
         channel.pipeline().addFirst(mover);
         channel.config().setAutoRead(false);
         // A read that the source loop has already scheduled must finish before the target loop takes over.
-        var unused = channel.deregister()
+        var _ = channel.deregister()
                 .addListener(left -> source.execute(() -> mover.register(channel, target, onArrival)));
     }
 
@@ -30,7 +30,7 @@ final class ChannelMover extends ChannelOutboundHandlerAdapter {
             channel.unsafe().close(channel.voidPromise());
             return;
         }
-        var unused = target.register(channel).addListener(arrived -> {
+        var _ = target.register(channel).addListener(arrived -> {
             if (arrived.isSuccess()) {
                 channel.pipeline().remove(this);
                 onArrival.run();

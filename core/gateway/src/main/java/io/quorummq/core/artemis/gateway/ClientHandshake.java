@@ -48,7 +48,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
         var channel = context.channel();
         if (!(channel.remoteAddress() instanceof InetSocketAddress remote)) {
             // The client has already reset the connection.
-            var unused = context.close();
+            var _ = context.close();
             return;
         }
         client = new ClientIdentity(
@@ -115,7 +115,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
         } catch (SSLException e) {
             // The cause is logged once, when the TLS files are loaded.
             LOG.debug("Closing the connection from {}", client.address(), e);
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 

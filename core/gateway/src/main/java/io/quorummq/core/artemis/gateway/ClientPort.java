@@ -37,6 +37,7 @@ final class ClientPort {
         return router.shards().stream().anyMatch(this::isServedBy);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean isServedBy(ShardRouter shard) {
         var local = shard.localAcceptor(settings.name());
         return shard.route() != Route.CLOSED && (local == null ? settings.startsAutomatically() : local.isOpen());
@@ -68,6 +69,6 @@ final class ClientPort {
             channel.pipeline().addLast(reader);
         }
         channel.pipeline().addLast(connection);
-        var unused = loop.register(channel);
+        var _ = loop.register(channel);
     }
 }

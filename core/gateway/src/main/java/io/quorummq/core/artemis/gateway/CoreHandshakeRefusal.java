@@ -64,17 +64,17 @@ final class CoreHandshakeRefusal extends SimpleChannelInboundHandler<ByteBuf> {
             if (type == PacketImpl.CONNECT) {
                 send(context, CHANNEL_ID.SESSION, new ConnectResponseMessage(false, 0));
             }
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 
     private static void send(ChannelHandlerContext context, CHANNEL_ID channel, Packet packet) {
         packet.setChannelID(channel.id);
-        var unused = context.writeAndFlush(packet.encode(null).byteBuf());
+        var _ = context.writeAndFlush(packet.encode(null).byteBuf());
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-        var unused = context.close();
+        var _ = context.close();
     }
 }

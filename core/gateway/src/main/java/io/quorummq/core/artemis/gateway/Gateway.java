@@ -63,6 +63,7 @@ public final class Gateway implements AutoCloseable {
      * node, but never those of a local engine. An equal route has no effect. A port that cannot be bound is retried every
      * second and reported by {@link #portProblems}.
      */
+    @SuppressWarnings("ReferenceEquality")
     public synchronized void route(int shard, Route route) {
         var changed = router.shard(shard);
         if (isClosed || isStopping || route.equals(changed.route())) {

@@ -56,7 +56,7 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
         var count = responses.readableBytes();
         if (count > 0) {
             unsentBytes += count;
-            var unused = context.writeAndFlush(responses).addListener(sent -> unsentBytes -= count);
+            var _ = context.writeAndFlush(responses).addListener(sent -> unsentBytes -= count);
         }
         if (login.isPresent()) {
             routeTo(login.get());
@@ -143,7 +143,7 @@ final class LoginReader extends ChannelInboundHandlerAdapter {
         }
         var refusal = scanner.refusal();
         if (refusal.isReadable()) {
-            var unused = connection.channel().writeAndFlush(refusal);
+            var _ = connection.channel().writeAndFlush(refusal);
         }
     }
 

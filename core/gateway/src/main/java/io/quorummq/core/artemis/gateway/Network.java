@@ -56,6 +56,7 @@ public final class Network {
         return loops.next();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean owns(EventLoop loop) {
         return loop.parent() == loops;
     }
@@ -73,7 +74,7 @@ public final class Network {
         var key = target.toString();
         var lookup = lookups.computeIfAbsent(
                 key,
-                unused -> CompletableFuture.supplyAsync(
+                _ -> CompletableFuture.supplyAsync(
                         () -> new InetSocketAddress(target.host(), target.port()), blockingThreads));
         BackgroundTasks.whenDone(lookup, (address, failure) -> lookups.remove(key, lookup));
         return lookup;

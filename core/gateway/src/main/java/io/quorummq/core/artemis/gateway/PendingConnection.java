@@ -108,6 +108,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean isRouteClosed() {
         return shard == null ? router.isClosed() : shard.route() == Route.CLOSED;
     }
@@ -155,6 +156,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
         Network.execute(channel, this::dispatch);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void dispatch() {
         if (isSettled) {
             return;
@@ -192,6 +194,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void passTo(LocalAcceptor acceptor, ClientIdentity identity) {
         var loop = acceptor.nextLoop();
         if (loop == null && shard().localAcceptor(acceptorName) != acceptor) {
@@ -235,7 +238,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
         }
         channel.pipeline().remove(this);
         if (((DuplexChannel) channel).isInputShutdown()) {
-            var unused = channel.close();
+            var _ = channel.close();
         }
     }
 
@@ -277,7 +280,7 @@ final class PendingConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         LOG.debug("The connection from {} failed before it reached an engine", clientAddress(), failure);
-        var unused = context.close();
+        var _ = context.close();
     }
 
     /** Closes the connection. May be called from any thread. */

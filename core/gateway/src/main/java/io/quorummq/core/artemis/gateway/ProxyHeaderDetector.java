@@ -64,7 +64,7 @@ final class ProxyHeaderDetector extends ByteToMessageDecoder {
                     source,
                     acceptor);
         }
-        var unused = context.close();
+        var _ = context.close();
     }
 
     /** Removes the header from the buffer that it shares with the client's data, which Artemis expects at index 0. */

@@ -46,6 +46,7 @@ final class RelayAttempts implements PendingConnection.Origin {
 
     /** Waits for the client's first bytes, so that a TCP health check does not cost a connection to the leader. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void follow(Route route, ClientIdentity client) {
         if (spokeNanos == null && connection.hasSpoken()) {
             spokeNanos = router.nanoTicker().getAsLong();
@@ -64,11 +65,12 @@ final class RelayAttempts implements PendingConnection.Origin {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void attempt(RelayClient relayClient, Route.Relay relay, ClientIdentity client) {
         var loop = connection.channel().eventLoop();
         var reply = relayClient.open(loop, relay, connection.shard(), acceptor, client);
         step = reply;
-        var unused = reply.addListener(done -> {
+        var _ = reply.addListener(done -> {
             if (step != reply) {
                 if (reply.isSuccess()) {
                     Network.abort(reply.getNow().channel());
@@ -95,7 +97,7 @@ final class RelayAttempts implements PendingConnection.Origin {
                     .start(connection.detachForRelay(), response == RelayResponse.ACCEPTED_WITH_CHUNKS);
             return true;
         }
-        var unused = reply.channel().close();
+        var _ = reply.channel().close();
         if (response.isAccepted() || response == RelayResponse.NOT_LEADER) {
             return false;
         }

@@ -33,7 +33,7 @@ final class RelayChunks {
                 var unusedHeader =
                         context.write(context.alloc().ioBuffer(Integer.BYTES).writeInt(header));
             }
-            var unused = context.write(message, promise);
+            var _ = context.write(message, promise);
         }
     }
 

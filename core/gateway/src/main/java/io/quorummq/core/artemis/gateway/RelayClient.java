@@ -59,7 +59,7 @@ final class RelayClient {
         Runnable handshake = () -> send(loop, target, request, acceptor::configureBuffers, reply, handshaken);
         var queue = handshakes.computeIfAbsent(target, first -> new HandshakeQueue(GatewayLimits.RELAY_HANDSHAKES_MAX));
         BackgroundTasks.whenDone(handshaken, (done, failure) -> queue.finish(handshake));
-        var unused = reply.addListener(done -> handshaken.complete(null));
+        var _ = reply.addListener(done -> handshaken.complete(null));
         queue.submit(handshake);
         return reply;
     }
@@ -72,7 +72,7 @@ final class RelayClient {
             var reply = loop.<Reply>newPromise();
             var request = new RelayRequest(settings.nodeId(), "", "", null);
             send(loop, target, request, channel -> {}, reply, new CompletableFuture<>());
-            var unused = reply.addListener(done -> {
+            var _ = reply.addListener(done -> {
                 if (reply.isSuccess()) {
                     var unusedClose = reply.getNow().channel().close();
                 }
@@ -143,7 +143,7 @@ final class RelayClient {
                 settings.tls() == null ? SocketOwners.requireTrustedListener(address) : () -> {};
         var channel = network.newSocket();
         loop.register(channel).syncUninterruptibly();
-        var unused = reply.addListener(done -> {
+        var _ = reply.addListener(done -> {
             if (!done.isSuccess()) {
                 Network.abort(channel);
             }
@@ -207,7 +207,7 @@ final class RelayClient {
         }
 
         private void send(ChannelHandlerContext context, ByteBuf bytes) {
-            var unused = context.writeAndFlush(bytes).addListener(written -> {
+            var _ = context.writeAndFlush(bytes).addListener(written -> {
                 if (!written.isSuccess()) {
                     reply.tryFailure(written.cause());
                 }

@@ -71,7 +71,7 @@ final class RelayPipe {
         // After a failed write, the data that the peer sent before it closed must still be read.
         leader.config().setAutoClose(false);
         shard.add(this);
-        var unused = leader.closeFuture()
+        var _ = leader.closeFuture()
                 .addListener(first -> client.closeFuture().addListener(second -> shard.remove(this)));
         if (client.isActive()) {
             client.config().setAutoClose(false);
@@ -200,7 +200,7 @@ final class RelayPipe {
             stalledFlushes++;
             updateReading();
             var whenWritten = unsent.addWrite(bytes);
-            var unused = written.addListener(done -> {
+            var _ = written.addListener(done -> {
                 whenWritten.run();
                 stalledFlushes--;
                 updateReading();
@@ -221,7 +221,7 @@ final class RelayPipe {
             if (sink.isOpen() && !sink.eventLoop().isShuttingDown()) {
                 var deadline = sink.eventLoop()
                         .schedule(RelayPipe.this::abort, DRAIN_TIME_MAX.toNanos(), TimeUnit.NANOSECONDS);
-                var unused = sink.closeFuture().addListener(closed -> deadline.cancel(false));
+                var _ = sink.closeFuture().addListener(closed -> deadline.cancel(false));
             }
         }
 
@@ -232,7 +232,7 @@ final class RelayPipe {
         private void endOutput() {
             var tls = sink.pipeline().get(SslHandler.class);
             var notified = tls == null ? sink.newSucceededFuture() : tls.closeOutbound();
-            var unused = notified.addListener(done -> {
+            var _ = notified.addListener(done -> {
                 var unusedShutdown = ((DuplexChannel) sink).shutdownOutput();
             });
         }

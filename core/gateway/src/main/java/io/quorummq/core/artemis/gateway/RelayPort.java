@@ -65,7 +65,7 @@ final class RelayPort {
         tls.addServerHandler(channel);
         channel.pipeline()
                 .addLast(new RequestDecoder(new RelayHandshake(settings, (InetSocketAddress) channel.localAddress())));
-        var unused = network.nextLoop().register(channel);
+        var _ = network.nextLoop().register(channel);
     }
 
     private void drop(Channel channel, String reason) {
@@ -161,7 +161,7 @@ final class RelayPort {
             if (!isChallenged) {
                 handshake.challenge(input).ifPresent(challenge -> {
                     isChallenged = true;
-                    var unused = context.writeAndFlush(challenge);
+                    var _ = context.writeAndFlush(challenge);
                 });
             } else if (!isMember) {
                 isMember = handshake.verify(input);
@@ -180,7 +180,7 @@ final class RelayPort {
         private void checkCaller(ChannelHandlerContext context, RelayRequest request) {
             var channel = context.channel();
             unauthenticated.remove(channel);
-            var unused = SocketOwners.checkPeer(channel.localAddress(), channel.remoteAddress())
+            var _ = SocketOwners.checkPeer(channel.localAddress(), channel.remoteAddress())
                     .whenCompleteAsync(
                             (done, failure) -> {
                                 if (!channel.isOpen()) {
@@ -209,7 +209,7 @@ final class RelayPort {
             } else {
                 LOG.debug("A connection to the relay port failed", failure);
             }
-            var unused = context.close();
+            var _ = context.close();
         }
 
         private void reject(ChannelHandlerContext context, @Nullable String reason) {

@@ -42,7 +42,7 @@ enum RelayResponse {
 
     /** Sends this response and closes the connection. */
     void sendAndClose(Channel channel) {
-        var unused = channel.writeAndFlush(encode()).addListener(ChannelFutureListener.CLOSE);
+        var _ = channel.writeAndFlush(encode()).addListener(ChannelFutureListener.CLOSE);
     }
 
     /** Describes the response as a statement about the node that sent it. */

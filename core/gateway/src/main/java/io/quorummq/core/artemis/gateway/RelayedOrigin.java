@@ -15,6 +15,7 @@ final class RelayedOrigin implements PendingConnection.Origin {
 
     /** Delays the response while the engine may be about to open, so that the other node need not poll. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void follow(Route route, ClientIdentity client) {
         if (route != Route.LOCAL && route != Route.HOLD) {
             connection.settle();
@@ -41,7 +42,7 @@ final class RelayedOrigin implements PendingConnection.Origin {
         var pipeline = channel.pipeline();
         var last = pipeline.context(connection).name();
         client.setAddressesOf(channel);
-        var unused = channel.writeAndFlush(RelayResponse.ACCEPTED_WITH_CHUNKS.encode());
+        var _ = channel.writeAndFlush(RelayResponse.ACCEPTED_WITH_CHUNKS.encode());
         pipeline.addBefore(last, null, new RelayChunks.Encoder(RelayPacing.install(channel)::isStreaming));
         var tls = client.tls();
         if (tls != null) {

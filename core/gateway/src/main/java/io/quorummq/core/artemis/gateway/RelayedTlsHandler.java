@@ -70,7 +70,7 @@ final class RelayedTlsHandler extends SslHandler {
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        var unused = context.write(message, promise);
+        var _ = context.write(message, promise);
     }
 
     @Override
@@ -80,6 +80,6 @@ final class RelayedTlsHandler extends SslHandler {
 
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
-        var unused = context.close(promise);
+        var _ = context.close(promise);
     }
 }

@@ -89,6 +89,7 @@ final class Router {
     }
 
     /** Returns whether the routes of all shards are {@link Route#CLOSED}. */
+    @SuppressWarnings("ReferenceEquality")
     boolean isClosed() {
         return shards.stream().allMatch(shard -> shard.route() == Route.CLOSED);
     }

@@ -62,6 +62,7 @@ final class ShardRouter {
     }
 
     /** Returns the acceptor to which connections are routed, or null if they are not routed to an open local engine. */
+    @SuppressWarnings("ReferenceEquality")
     @Nullable
     LocalAcceptor localAcceptor(String name) {
         return route == Route.LOCAL ? acceptors.get(name) : null;

@@ -17,6 +17,7 @@ final class StoreLocations {
     private StoreLocations() {}
 
     /** Tries the location as a URL, a file and a class path resource, in the same order as Artemis. */
+    @SuppressWarnings("deprecation") // Artemis uses this constructor, which accepts more than a URI does.
     static Optional<Path> localFile(String location) {
         try {
             return localFile(new URL(location));

@@ -53,6 +53,7 @@ final class OpenWireCallerTracker implements OpenWireInterceptor {
     }
 
     /** Returns the client whose command on an XA branch this thread is executing. */
+    @SuppressWarnings("ReferenceEquality")
     Optional<XaCaller> xaCaller() {
         var last = LAST.get();
         if (last == null || last.context != OperationContextImpl.getContext()) {

@@ -86,6 +86,7 @@ record OpenWireDeliveryConverter(RequestIdTranslator ids) {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static Message mutableCopy(Message stored, Message shown) {
         return shown == stored ? CoreMessageCopier.of((ICoreMessage) stored) : shown;
     }

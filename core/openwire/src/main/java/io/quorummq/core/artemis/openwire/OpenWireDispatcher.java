@@ -72,7 +72,7 @@ final class OpenWireDispatcher {
                 write(message, dispatch, (OpenWireConnection) connection);
             } catch (IOException | RuntimeException e) {
                 // After an exception from an interceptor, Artemis would send the placeholder.
-                var unused = connection.asyncFail(new ActiveMQException(
+                var _ = connection.asyncFail(new ActiveMQException(
                         "Failed to encode message " + message.getMessageID() + " for OpenWire",
                         e,
                         ActiveMQExceptionType.INTERNAL_ERROR));

@@ -63,7 +63,7 @@ final class OpenWireMessageValidator implements OpenWireInterceptor {
             return; // Artemis fails likewise, and rejects the message.
         }
         AddedFields.changesOf(properties).forEach((name, value) -> {
-            var unused = message.getSize(); // Fixes the size that reopens the producer's window.
+            var _ = message.getSize(); // Fixes the size that reopens the producer's window.
             setProperty(message, name, value);
         });
     }

@@ -76,7 +76,7 @@ final class DrainHandler extends ChannelDuplexHandler {
     /** Sends the close notification of TLS and the end of the stream, and leaves it to the peer to close. */
     void endOutput() {
         stage = Stage.ENDING;
-        var unused = socket().channel().close();
+        var _ = socket().channel().close();
     }
 
     boolean hasWritten() {
@@ -113,7 +113,7 @@ final class DrainHandler extends ChannelDuplexHandler {
             promise.trySuccess();
         } else {
             hasWritten |= !(data instanceof ByteBuf bytes) || bytes.isReadable();
-            var unused = context.write(data, promise);
+            var _ = context.write(data, promise);
         }
     }
 
@@ -121,10 +121,10 @@ final class DrainHandler extends ChannelDuplexHandler {
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         if (stage == Stage.ENDING) {
             stage = Stage.ENDED;
-            var unused = ((DuplexChannel) context.channel()).shutdownOutput(promise);
+            var _ = ((DuplexChannel) context.channel()).shutdownOutput(promise);
             context.read();
         } else {
-            var unused = context.close(promise);
+            var _ = context.close(promise);
         }
     }
 

@@ -30,7 +30,7 @@ public final class DrainableConnections implements ActiveMQServerConnectionPlugi
         if (throttle != null && transport instanceof NettyConnection netty) {
             var drain = ConnectionDrain.install(netty.getChannel(), throttle, server.getThreadPool(), timeout);
             open.add(drain);
-            var unused = netty.getChannel().closeFuture().addListener(closed -> open.remove(drain));
+            var _ = netty.getChannel().closeFuture().addListener(closed -> open.remove(drain));
             if (isEngineStopping) {
                 drain.startForEngineStop();
             }

@@ -134,7 +134,7 @@ final class ReadThrottle extends ChannelDuplexHandler {
     public void write(ChannelHandlerContext context, Object data, ChannelPromise promise) {
         // TLS writes an empty buffer for each flush.
         hasUnflushed |= !(data instanceof ByteBuf bytes) || bytes.isReadable();
-        var unused = context.write(data, promise);
+        var _ = context.write(data, promise);
     }
 
     @Override
@@ -274,6 +274,6 @@ final class ReadThrottle extends ChannelDuplexHandler {
 
     /** Bypasses the TLS handler, whose orderly close would wait for the client. */
     private void abort() {
-        var unused = channel.pipeline().context(this).close();
+        var _ = channel.pipeline().context(this).close();
     }
 }

@@ -16,7 +16,7 @@ public final class HttpTunnelCleaner implements ActiveMQServerConnectionPlugin {
             var tunnel = netty.getChannel().pipeline().get(HttpAcceptorHandler.class);
             if (tunnel != null) {
                 var executor = (ExecutorService) ArtemisFields.HTTP_TUNNEL_EXECUTOR.get(tunnel);
-                var unused = netty.getChannel().closeFuture().addListener(closed -> executor.shutdownNow());
+                var _ = netty.getChannel().closeFuture().addListener(closed -> executor.shutdownNow());
             }
         }
     }

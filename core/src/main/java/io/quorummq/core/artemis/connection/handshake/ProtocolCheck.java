@@ -83,7 +83,7 @@ final class ProtocolCheck extends ByteToMessageDecoder {
     private void reject(ChannelHandlerContext context, ClientProtocol protocol, String response) {
         isRejected = true;
         disabled.warn(protocol, context.channel());
-        var unused = context.channel()
+        var _ = context.channel()
                 .writeAndFlush(Unpooled.copiedBuffer(response, StandardCharsets.ISO_8859_1))
                 .addListener(ChannelFutureListener.CLOSE);
     }

@@ -67,7 +67,7 @@ final class BacklogCursor {
             reader.accept(ref);
             return false;
         })) {
-            var unused = none.hasNext();
+            var _ = none.hasNext();
         }
     }
 

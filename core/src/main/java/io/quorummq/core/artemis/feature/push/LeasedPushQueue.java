@@ -94,10 +94,8 @@ final class LeasedPushQueue implements PushQueue {
             return true;
         }
 
-        /**
-         * For an ordered subscription, allows only one message at a time, and none while another is leased or waiting
-         * for a retry.
-         */
+        // For an ordered subscription, allows only one message at a time, and none while another is leased or
+        // waiting for a retry.
         @Override
         public boolean isReady(int taken) {
             return !isOrdered()

@@ -209,7 +209,7 @@ final class Attachments {
     void onQueueDeleted(Attachment source) {
         source.onQueueDeleted();
         if (attached.contains(source)) {
-            var unused = detach();
+            var _ = detach();
             onQueueMissing();
         }
     }
@@ -219,7 +219,7 @@ final class Attachments {
         if (!attached.contains(source)) {
             return;
         }
-        var unused = detach();
+        var _ = detach();
         if (source.hasUnsettled() || request.isBrowser() || isNonDestructive || !queue.isDurable()) {
             client.drainAndDisconnect("shard " + source.owner().link().peer() + " of its queue " + queue.getName()
                     + " has become unavailable");

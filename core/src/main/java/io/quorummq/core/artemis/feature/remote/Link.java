@@ -247,7 +247,7 @@ final class Link {
         if (isEstablished) {
             var notice = new Packet(isOwner ? Packet.Kind.OWNER_CLOSED : Packet.Kind.PROXY_CLOSED, context.shard(), id);
             // If the notice is lost, the other end finds out with its next heartbeat.
-            var unused = context.call(peer, notice);
+            var _ = context.call(peer, notice);
         }
         context.execute(incoming, listener::onClosed);
     }

@@ -130,28 +130,27 @@ final class OwnerLink implements Link.Listener {
             return;
         }
         commitBatch();
-        if (frame instanceof Frame.Acknowledge acknowledge) {
-            respond(acknowledge.call(), context.write(() -> prepare(acknowledge)));
-        } else if (frame instanceof Frame.Credit credit) {
-            withConsumer(credit.consumer(), consumer -> consumer.credit(credit));
-        } else if (frame instanceof Frame.Recall recall) {
-            withConsumer(recall.consumer(), consumer -> consumer.recall(recall.lastDelivery()));
-        } else if (frame instanceof Frame.Release release) {
-            logFailure(context.write(() -> withConsumer(release.consumer(), consumer -> {
-                // The stop returns these messages without counting a delivery attempt.
-                if (!dismissed.contains(consumer.client())) {
-                    consumer.release(release, unconvertible);
-                }
-            })));
-        } else if (frame instanceof Frame.Flush flush) {
-            var consumer = consumers.get(flush.consumer());
-            respond(flush.call(), consumer == null ? CompletableFuture.completedFuture(null) : consumer.flush());
-        } else if (frame instanceof Frame.Detach detach) {
-            respond(detach.call(), context.write(() -> withConsumer(detach.consumer(), OwnerConsumer::detach)));
-        } else if (frame instanceof Frame.Unprepare unprepare) {
-            unprepare(unprepare.transaction());
-        } else {
-            onClientFrame(frame);
+        switch (frame) {
+            case Frame.Acknowledge acknowledge ->
+                respond(acknowledge.call(), context.write(() -> prepare(acknowledge)));
+            case Frame.Credit credit -> withConsumer(credit.consumer(), consumer -> consumer.credit(credit));
+            case Frame.Recall recall ->
+                withConsumer(recall.consumer(), consumer -> consumer.recall(recall.lastDelivery()));
+            case Frame.Release release ->
+                logFailure(context.write(() -> withConsumer(release.consumer(), consumer -> {
+                    // The stop returns these messages without counting a delivery attempt.
+                    if (!dismissed.contains(consumer.client())) {
+                        consumer.release(release, unconvertible);
+                    }
+                })));
+            case Frame.Flush flush -> {
+                var consumer = consumers.get(flush.consumer());
+                respond(flush.call(), consumer == null ? CompletableFuture.completedFuture(null) : consumer.flush());
+            }
+            case Frame.Detach detach ->
+                respond(detach.call(), context.write(() -> withConsumer(detach.consumer(), OwnerConsumer::detach)));
+            case Frame.Unprepare unprepare -> unprepare(unprepare.transaction());
+            default -> onClientFrame(frame);
         }
     }
 
@@ -161,27 +160,30 @@ final class OwnerLink implements Link.Listener {
     }
 
     private void onClientFrame(Frame frame) {
-        if (frame instanceof Frame.Open open) {
-            // A client that has reconnected during a drain must wait for the next leader.
-            if (!context.isDraining()) {
-                clients.put(open.client(), new OwnerSession(context, link, open));
+        switch (frame) {
+            case Frame.Open open -> {
+                // A client that has reconnected during a drain must wait for the next leader.
+                if (!context.isDraining()) {
+                    clients.put(open.client(), new OwnerSession(context, link, open));
+                }
             }
-        } else if (frame instanceof Frame.Close close) {
-            Optional.ofNullable(clients.remove(close.client())).ifPresent(OwnerSession::close);
-        } else if (frame instanceof Frame.Request query && query.client() == Frame.NO_CLIENT) {
-            context.execute(() -> answer(query));
-        } else if (frame instanceof Frame.Request request) {
-            serve(request.call(), request.client(), client -> client.execute(request.operation(), request.arguments()));
-        } else if (frame instanceof Frame.Send send) {
-            serve(send.call(), send.client(), client -> {
-                client.send(send);
-                return List.of();
-            });
-        } else if (frame instanceof Frame.Attach attach) {
-            serve(attach.call(), attach.client(), client -> attach(client, attach));
-        } else {
-            throw new IllegalArgumentException(
-                    "unexpected frame " + frame.getClass().getSimpleName());
+            case Frame.Close close ->
+                Optional.ofNullable(clients.remove(close.client())).ifPresent(OwnerSession::close);
+            case Frame.Request query when query.client() == Frame.NO_CLIENT -> context.execute(() -> answer(query));
+            case Frame.Request request ->
+                serve(
+                        request.call(),
+                        request.client(),
+                        client -> client.execute(request.operation(), request.arguments()));
+            case Frame.Send send ->
+                serve(send.call(), send.client(), client -> {
+                    client.send(send);
+                    return List.of();
+                });
+            case Frame.Attach attach -> serve(attach.call(), attach.client(), client -> attach(client, attach));
+            default ->
+                throw new IllegalArgumentException(
+                        "unexpected frame " + frame.getClass().getSimpleName());
         }
     }
 

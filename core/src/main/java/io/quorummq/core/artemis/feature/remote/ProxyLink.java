@@ -99,20 +99,23 @@ final class ProxyLink implements Link.Listener {
 
     @Override
     public void onFrame(Frame frame) {
-        if (frame instanceof Frame.Deliver deliver) {
-            withAttachment(deliver.consumer(), attachment -> attachment.feed().onDelivery(attachment, deliver));
-        } else if (frame instanceof Frame.Response response) {
-            Optional.ofNullable(calls.remove(response.call())).ifPresent(call -> complete(call, response));
-        } else if (frame instanceof Frame.EndOfQueue end) {
-            withAttachment(end.consumer(), attachment -> attachment.feed().onEndOfQueue(attachment, end.recalls()));
-        } else if (frame instanceof Frame.QueueDeleted deleted) {
-            withAttachment(deleted.consumer(), attachment -> attachment.feed().onQueueDeleted(attachment));
-        } else if (frame instanceof Frame.Disconnect request) {
-            Optional.ofNullable(clients.get(request.client()))
-                    .ifPresent(client -> client.drainAndDisconnect(request.reason()));
-        } else {
-            throw new IllegalArgumentException(
-                    "unexpected frame " + frame.getClass().getSimpleName());
+        switch (frame) {
+            case Frame.Deliver deliver ->
+                withAttachment(
+                        deliver.consumer(), attachment -> attachment.feed().onDelivery(attachment, deliver));
+            case Frame.Response response ->
+                Optional.ofNullable(calls.remove(response.call())).ifPresent(call -> complete(call, response));
+            case Frame.EndOfQueue end ->
+                withAttachment(end.consumer(), attachment -> attachment.feed().onEndOfQueue(attachment, end.recalls()));
+            case Frame.QueueDeleted deleted ->
+                withAttachment(
+                        deleted.consumer(), attachment -> attachment.feed().onQueueDeleted(attachment));
+            case Frame.Disconnect request ->
+                Optional.ofNullable(clients.get(request.client()))
+                        .ifPresent(client -> client.drainAndDisconnect(request.reason()));
+            default ->
+                throw new IllegalArgumentException(
+                        "unexpected frame " + frame.getClass().getSimpleName());
         }
     }
 

@@ -123,7 +123,7 @@ final class ProxyQueue extends QueueImpl implements StalledConnections.RemoteBac
         var proxy = (ProxyReference) ref;
         if (tx == null) {
             // The message is acknowledged before its delivery or after its stream, so no client waits for the outcome.
-            var unused = proxy.source().owner().call(call -> new Frame.Acknowledge(call, 0, true, List.of(proxy.id())));
+            var _ = proxy.source().owner().call(call -> new Frame.Acknowledge(call, 0, true, List.of(proxy.id())));
             feed.onAcknowledged(proxy);
             return;
         }

@@ -52,7 +52,7 @@ final class RemoteReplies {
 
         @Override
         public void afterCommit(Transaction tx) {
-            var unused = transfer.get();
+            var _ = transfer.get();
         }
     }
 

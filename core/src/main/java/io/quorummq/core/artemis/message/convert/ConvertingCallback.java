@@ -111,6 +111,7 @@ public final class ConvertingCallback implements SessionCallback {
         return protocol.window(consumer);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static MessageReference convertedReference(MessageReference ref, Message stored, Message shown) {
         return shown == stored ? ref : new ConvertedMessageReference(ref, shown);
     }

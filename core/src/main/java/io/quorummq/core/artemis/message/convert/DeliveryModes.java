@@ -38,6 +38,7 @@ public final class DeliveryModes {
     }
 
     /** Restores the original delivery mode for a core consumer, on either the stored message or its converted form. */
+    @SuppressWarnings("ReferenceEquality")
     static Message core(Message stored, Message converted) {
         return isStoredAsSent(stored)
                 ? converted
@@ -56,6 +57,7 @@ public final class DeliveryModes {
     }
 
     /** Restores the original delivery mode for an AMQP consumer. */
+    @SuppressWarnings("ReferenceEquality")
     static AMQPMessage amqp(Message stored, AMQPMessage converted) throws IOException {
         if (isStoredAsSent(stored)) {
             return converted;

@@ -66,6 +66,7 @@ public final class IncomingBody {
     }
 
     /** Deletes the file that {@link #complete} has written for a rejected message. Its protocol knows only the head. */
+    @SuppressWarnings("ReferenceEquality")
     public static void discard(Message head, Message completed) throws Exception {
         if (completed != head && completed instanceof CoreLargeServerMessage large) {
             large.deleteFile();

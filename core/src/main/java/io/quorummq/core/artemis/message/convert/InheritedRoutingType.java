@@ -30,6 +30,7 @@ public final class InheritedRoutingType {
     }
 
     /** Returns the message as the consumer is to see it, without changing the stored one. */
+    @SuppressWarnings("ReferenceEquality")
     Message mark(Message stored, Message shown, ServerConsumer consumer) {
         if (!isNeeded || shown.getRoutingType() != RoutingType.MULTICAST) {
             return shown;

@@ -23,6 +23,7 @@ public final class RedeliveredReference extends GroupFirstMessageReference {
     }
 
     /** Returns a reference that presents the converted message with the given count. */
+    @SuppressWarnings("ReferenceEquality")
     static MessageReference showing(MessageReference ref, Message stored, Message converted, int count)
             throws IOException {
         if (count > 1 && converted instanceof AMQPLargeMessage large) {

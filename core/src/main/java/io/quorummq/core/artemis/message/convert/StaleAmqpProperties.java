@@ -32,6 +32,7 @@ final class StaleAmqpProperties {
      *
      * @param content the stored message, or a copy of it that may lack the body
      */
+    @SuppressWarnings("ReferenceEquality")
     static ICoreMessage removeFrom(ICoreMessage content, ICoreMessage stored) {
         var shown = content;
         for (var name : content.getPropertyNames()) {

@@ -117,11 +117,11 @@ final class SurrogateSanitizer {
     /** Copies the body and returns whether any string in it had to be repaired. */
     private static boolean copyBody(ActiveMQBuffer body, CoreMessage copy) throws ConversionException {
         var target = copy.getBodyBuffer();
-        switch (copy.getType()) {
+        return switch (copy.getType()) {
             case Message.TEXT_TYPE, Message.DEFAULT_TYPE -> {
                 var text = body.readable() ? body.readNullableSimpleString() : null;
                 TextMessageUtil.writeBodyText(target, text == null ? null : SimpleString.of(of(text.toString())));
-                return hasUnpairedSurrogate(text);
+                yield hasUnpairedSurrogate(text);
             }
             case Message.MAP_TYPE -> {
                 var isRepaired = false;
@@ -132,7 +132,7 @@ final class SurrogateSanitizer {
                             SimpleString.of(of(item.getKey())), sanitizeValue(item.getValue()), values);
                 }
                 MapMessageUtil.writeBodyMap(target, values);
-                return isRepaired;
+                yield isRepaired;
             }
             case Message.STREAM_TYPE -> {
                 var isRepaired = false;
@@ -142,13 +142,13 @@ final class SurrogateSanitizer {
                     isRepaired |= hasUnpairedSurrogate(value);
                     stream.writeObject(sanitizeValue(value));
                 }
-                return isRepaired;
+                yield isRepaired;
             }
             default -> {
                 target.writeBytes(body, body.readableBytes());
-                return false;
+                yield false;
             }
-        }
+        };
     }
 
     private static boolean hasUnpairedSurrogate(@Nullable Object value) {

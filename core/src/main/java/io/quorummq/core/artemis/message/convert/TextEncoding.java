@@ -62,7 +62,7 @@ enum TextEncoding {
             return Arrays.copyOfRange(sized.toByteArray(), Short.BYTES, sized.size());
         }
 
-        /** Each half of a surrogate pair has three bytes of its own. */
+        // Each half of a surrogate pair has three bytes of its own.
         @Override
         int lastBoundary(byte[] piece) {
             var at = super.lastBoundary(piece);

@@ -65,7 +65,7 @@ public final class UnsafeCorePacketGuard implements ActiveMQServerConnectionPlug
             isClosing |= message instanceof ByteBuf frame && isUnsafe(frame);
             if (isClosing) {
                 ReferenceCountUtil.release(message);
-                var unused = context.close();
+                var _ = context.close();
             } else {
                 context.fireChannelRead(message);
             }

@@ -102,7 +102,7 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
                 && amqp.getAmqpConnection().isBrokerConnection()) {
             channel.pipeline().addFirst(new OutgoingWritability(netty));
         }
-        var unused = channel.closeFuture().addListener(closed -> created.measure());
+        var _ = channel.closeFuture().addListener(closed -> created.measure());
         return created;
     }
 
@@ -296,7 +296,7 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
         if (isSocketFull && !isDrainAwaited) {
             isDrainAwaited = true;
             // Writes complete in order. This one bypasses the encoders.
-            var unused = Objects.requireNonNull(socket)
+            var _ = Objects.requireNonNull(socket)
                     .writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(drained -> {
                         isDrainAwaited = false;

@@ -38,6 +38,7 @@ final class NoLocalComparison {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static boolean endsWith(BooleanExpression term, BooleanExpression comparison) {
         return term instanceof LogicExpression and
                 && and.getExpressionSymbol().equals("AND")

@@ -53,6 +53,7 @@ record LinkSubscription(AMQPSessionContext session, Sender link) {
     }
 
     /** Artemis has no accessor for the session of a link, but both have the same operation context. */
+    @SuppressWarnings("ReferenceEquality")
     static Optional<TenantSession> serverSession(AMQPSessionContext session) {
         var client = session.getAMQPConnectionContext().getConnectionCallback().getProtonConnectionDelegate();
         return session.getServer().getSessions(client.getID().toString()).stream()

@@ -93,7 +93,7 @@ final class PacketWriter {
         if (channel.isActive() && protocol.invokeOutgoing(packet, artemis.connection()) == null) {
             MQTTUtil.logMessage(
                     artemis.state(), packet, false, artemis.session().getVersion());
-            var unused = channel.writeAndFlush(packet, channel.voidPromise());
+            var _ = channel.writeAndFlush(packet, channel.voidPromise());
         } else {
             ReferenceCountUtil.release(packet);
         }

@@ -88,7 +88,7 @@ final class ConnectionCleanup {
         var called = new CompletableFuture<Void>();
         if (connection instanceof CoreRemotingConnection
                 && connection.getTransportConnection() instanceof NettyConnection netty) {
-            var unused = netty.getChannel().closeFuture().addListener(ended -> called.complete(null));
+            var _ = netty.getChannel().closeFuture().addListener(ended -> called.complete(null));
         } else {
             called.complete(null);
         }

@@ -206,7 +206,7 @@ public final class ReconnectRegistry implements ActiveMQServerSessionPlugin {
         if (!gone.isDone() && !current.isEnding) {
             Callable<?> wait = () -> gone.get(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
             try {
-                var unused = server.getThreadPool() instanceof LazyWakeupThreadPool pool
+                var _ = server.getThreadPool() instanceof LazyWakeupThreadPool pool
                         ? pool.withExtraThread(wait)
                         : wait.call();
             } catch (InterruptedException e) {

@@ -47,17 +47,17 @@ public final class RestoringPackets implements Interceptor, ActiveMQServerSessio
         }
 
         boolean takes(Packet packet) {
-            if (packet.getType() == PacketImpl.SESS_CREATECONSUMER) {
-                credits++;
-                forcedDeliveries++;
-            } else if (packet.getType() == PacketImpl.SESS_FLOWTOKEN) {
-                return credits > 0 && credits-- > 0;
-            } else if (packet.getType() == PacketImpl.SESS_FORCE_CONSUMER_DELIVERY) {
-                return forcedDeliveries > 0 && forcedDeliveries-- > 0;
-            } else if (packet.getType() == PacketImpl.SESS_START) {
-                return starts > 0 && starts-- > 0;
-            }
-            return true;
+            return switch (packet.getType()) {
+                case PacketImpl.SESS_CREATECONSUMER -> {
+                    credits++;
+                    forcedDeliveries++;
+                    yield true;
+                }
+                case PacketImpl.SESS_FLOWTOKEN -> credits > 0 && credits-- > 0;
+                case PacketImpl.SESS_FORCE_CONSUMER_DELIVERY -> forcedDeliveries > 0 && forcedDeliveries-- > 0;
+                case PacketImpl.SESS_START -> starts > 0 && starts-- > 0;
+                default -> true;
+            };
         }
     }
 

@@ -19,7 +19,7 @@ public record LostConnectionCloser(ActiveMQServer server) implements ActiveMQSer
     public void afterCreateConnection(RemotingConnection connection) {
         if (connection instanceof CoreRemotingConnection
                 && connection.getTransportConnection() instanceof NettyConnection netty) {
-            var unused = netty.getChannel().closeFuture().addListener(closed -> {
+            var _ = netty.getChannel().closeFuture().addListener(closed -> {
                 if (connection.isSupportReconnect()
                         && !connection.isDestroyed()
                         && server.isActive()

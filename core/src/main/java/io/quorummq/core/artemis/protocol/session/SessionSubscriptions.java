@@ -353,7 +353,7 @@ public final class SessionSubscriptions {
             last = null;
             // An invalid selector replaces nothing.
             SelectorDepthLimit.check(filter);
-            var unused = FilterImpl.createFilter(SelectorRewriter.stored(filter));
+            var _ = FilterImpl.createFilter(SelectorRewriter.stored(filter));
             requests.delete(lookup.actual(), true);
         }
         return false;

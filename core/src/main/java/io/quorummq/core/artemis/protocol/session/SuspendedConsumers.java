@@ -145,6 +145,7 @@ public final class SuspendedConsumers {
      *
      * @param notice tells the client instead, if the consumer is a browser or of another shard
      */
+    @SuppressWarnings("ReferenceEquality")
     public void onQueueDeleted(ServerConsumer deleted, Runnable notice) {
         if (client == null) {
             notice.run();

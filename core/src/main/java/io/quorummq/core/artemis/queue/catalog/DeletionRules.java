@@ -149,6 +149,7 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
                 : Optional.empty();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean isLast(Queue queue) {
         return bindingsOf(queue.getAddress()).stream().allMatch(binding -> binding.getBindable() == queue);
     }

@@ -286,6 +286,7 @@ public final class MessageRouter implements SendStep {
      * Follows a message for which Artemis has created the context: one of federation, a mirror or a plugin, a notification,
      * or one that it redirects. Only the message can carry its routing then.
      */
+    @SuppressWarnings("ReferenceEquality")
     private Routing adopt(Message message, RoutingContext context) {
         if (message.getUserContext(Routing.class) instanceof Routing noted
                 && (noted.context == context || noted.isRedirected)) {

@@ -37,6 +37,7 @@ final class PendingDuplicateIds {
      *
      * @throws ActiveMQException if the id is held by another transaction whose outcome is not known yet
      */
+    @SuppressWarnings("ReferenceEquality")
     Claim claim(SimpleString address, byte[] id, Transaction tx) throws ActiveMQException {
         var mine = new Claim(new Key(address, ByteBuffer.wrap(id)), tx);
         var holder = claims.compute(mine.key, (key, known) -> known == null || known.isRolledBack() ? mine : known);

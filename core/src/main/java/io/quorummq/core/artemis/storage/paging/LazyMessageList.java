@@ -35,7 +35,7 @@ public final class LazyMessageList implements LinkedList<PagedMessage> {
     public static void initializeCount(Page page, PageContent content) {
         var count = content.count();
         if (count > 0) {
-            var unused = ArtemisFields.PAGE_MESSAGE_COUNT.compareAndSet(page, 0, count);
+            var _ = ArtemisFields.PAGE_MESSAGE_COUNT.compareAndSet(page, 0, count);
         }
     }
 

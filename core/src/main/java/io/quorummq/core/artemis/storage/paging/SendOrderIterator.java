@@ -52,6 +52,7 @@ public final class SendOrderIterator implements PageIterator {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public NextResult tryNext() {
         synchronized (cursor) {
             while (true) {

@@ -79,7 +79,7 @@ final class OpenWireOpening implements Opening {
     private PresentedLogin loginOf(ByteBuf info) {
         BooleanSupplier flags = isTight ? readPackedFlags(info) : info::readBoolean;
         info.skipBytes(Integer.BYTES); // The command id
-        var unused = flags.getAsBoolean(); // Whether a response is required
+        var _ = flags.getAsBoolean(); // Whether a response is required
         if (flags.getAsBoolean()) {
             readString(info.skipBytes(1), flags); // The connection id, after its type
         }
@@ -107,7 +107,7 @@ final class OpenWireOpening implements Opening {
             return "";
         }
         if (isTight) {
-            var unused = flags.getAsBoolean(); // Whether the text is ASCII
+            var _ = flags.getAsBoolean(); // Whether the text is ASCII
         }
         return readText(info);
     }

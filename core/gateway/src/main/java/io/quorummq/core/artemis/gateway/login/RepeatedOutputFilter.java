@@ -32,13 +32,13 @@ final class RepeatedOutputFilter extends ChannelOutboundHandlerAdapter {
             rest = repeated.skip(output);
         } catch (RuntimeException e) {
             LOG.debug("Closing {}: the engine did not repeat the gateway's responses", context.channel(), e);
-            var unused = context.close(promise);
+            var _ = context.close(promise);
             return;
         }
         if (rest == null) {
             promise.trySuccess();
         } else {
-            var unused = context.write(rest, promise);
+            var _ = context.write(rest, promise);
             context.pipeline().remove(this);
             onSkipped.run();
         }

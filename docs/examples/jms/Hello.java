@@ -1,21 +1,19 @@
 import jakarta.jms.JMSContext;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-public class Hello {
-    public static void main(String[] args) {
-        var env = System.getenv();
-        var host = env.getOrDefault("QUORUMMQ_HOST", "127.0.0.1");
-        var port = env.getOrDefault("QUORUMMQ_AMQP_PORT", "5672");
-        var factory = new JmsConnectionFactory("amqp://" + host + ":" + port);
+void main() {
+    var env = System.getenv();
+    var host = env.getOrDefault("QUORUMMQ_HOST", "127.0.0.1");
+    var port = env.getOrDefault("QUORUMMQ_AMQP_PORT", "5672");
+    var factory = new JmsConnectionFactory("amqp://" + host + ":" + port);
 
-        try (var context = factory.createContext(
-                env.get("QUORUMMQ_SECRET_ID"), env.get("QUORUMMQ_SECRET_KEY"), JMSContext.CLIENT_ACKNOWLEDGE)) {
-            var queue = context.createQueue("orders");
-            context.createProducer().send(queue, "Hello from JMS"); // Returns when the message is stored.
+    try (var context = factory.createContext(
+            env.get("QUORUMMQ_SECRET_ID"), env.get("QUORUMMQ_SECRET_KEY"), JMSContext.CLIENT_ACKNOWLEDGE)) {
+        var queue = context.createQueue("orders");
+        context.createProducer().send(queue, "Hello from JMS"); // Returns when the message is stored.
 
-            var body = context.createConsumer(queue).receiveBody(String.class, 30_000);
-            System.out.println("Received: " + body);
-            context.acknowledge(); // Without this, the message is redelivered.
-        }
+        var body = context.createConsumer(queue).receiveBody(String.class, 30_000);
+        IO.println("Received: " + body);
+        context.acknowledge(); // Without this, the message is redelivered.
     }
 }

@@ -14,7 +14,7 @@
     <dependency>
       <groupId>org.openapitools</groupId>
       <artifactId>openapi-generator-cli</artifactId>
-      <version>7.27.0</version>
+      <version>7.29.0</version>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -36,7 +36,7 @@
     <dependency>
       <groupId>jakarta.annotation</groupId>
       <artifactId>jakarta.annotation-api</artifactId>
-      <version>2.1.1</version>
+      <version>3.0.0</version>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>

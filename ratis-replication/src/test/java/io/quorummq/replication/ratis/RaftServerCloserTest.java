@@ -33,9 +33,9 @@ final class RaftServerCloserTest {
 
             var eviction = RaftServerCloser.eviction(division).orElseThrow();
 
-            assertThat(threads("cacheEviction")).isNotEmpty();
+            assertThat(threads(division.getMemberId() + "-cacheEviction")).isNotEmpty();
             eviction.close();
-            assertThat(threads("cacheEviction")).isEmpty();
+            assertThat(threads(division.getMemberId() + "-cacheEviction")).isEmpty();
             RaftServerCloser.close(server, division, Duration.ofSeconds(30));
         }
     }

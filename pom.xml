@@ -45,11 +45,11 @@
     <artemis.version>2.57.0</artemis.version>
     <released-artemis.version>2.57.0</released-artemis.version>
     <activemq-client.version>5.19.12</activemq-client.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <netty.version>4.1.142.Final</netty.version>
     <jetty.version>12.1.16</jetty.version>
-    <jersey.version>3.1.12</jersey.version>
+    <jersey.version>4.0.3</jersey.version>
     <jackson.version>2.23.1</jackson.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <commons-text.version>1.15.0</commons-text.version>
@@ -340,6 +340,17 @@
         <groupId>org.glassfish.jersey.inject</groupId>
         <artifactId>jersey-hk2</artifactId>
         <version>${jersey.version}</version>
+        <!-- Jersey needs these only for XML bodies and data sources, which no resource has. -->
+        <exclusions>
+          <exclusion>
+            <groupId>jakarta.xml.bind</groupId>
+            <artifactId>jakarta.xml.bind-api</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>jakarta.activation</groupId>
+            <artifactId>jakarta.activation-api</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

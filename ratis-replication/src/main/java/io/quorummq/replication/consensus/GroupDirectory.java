@@ -60,6 +60,7 @@ final class GroupDirectory {
         var last = RaftConfigurationFiles.applied(current());
         var log = RaftLogValidator.repair(current());
         node.requirePort();
+        RaftConfigurationFiles.deleteBootstrap(current());
         OwnerOnlyFiles.createDirectory(raft);
         SyncedFiles.syncDirectory(raft);
         var first = firstMembers(formation);

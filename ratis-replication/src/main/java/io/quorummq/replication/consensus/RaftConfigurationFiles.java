@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
  * Reads and writes the files that record a Raft group's members: the initial members, and the configuration that was
  * last applied or received in a snapshot transfer.
  *
- * <p>Ratis expects the caller to supply the initial members at every start. It writes the last configuration without an
- * fsync of the directory, and continues if the write fails or the file cannot be read. A node with a stale
- * configuration could elect a leader with what is no longer a majority, so this class checks both.
+ * <p>Ratis gets the initial members from us at every start. It writes the last configuration without an fsync of the
+ * directory, and a failed write leaves an empty file. A node with a stale configuration could elect a leader with what
+ * is no longer a majority, so this class keeps a durable copy.
  */
 final class RaftConfigurationFiles {
     private static final Logger LOG = LoggerFactory.getLogger(RaftConfigurationFiles.class);
@@ -40,6 +40,7 @@ final class RaftConfigurationFiles {
      */
     private static final String KEPT = "raft-meta.conf.kept";
 
+    private static final String BOOTSTRAP = "raft-meta.bootstrap";
     private static final String MEMBER = "member.";
 
     private RaftConfigurationFiles() {}
@@ -100,9 +101,14 @@ final class RaftConfigurationFiles {
     }
 
     /**
-     * Returns the last applied configuration, or empty if none has been applied yet. Throws if the file is unreadable,
-     * where Ratis would silently continue without it.
+     * Deletes Ratis' copy of the initial members, which it writes again at the start. A write that failed on a full
+     * disk leaves that file empty, and Ratis would never start again.
      */
+    static void deleteBootstrap(Path current) throws IOException {
+        Files.deleteIfExists(current.resolve(BOOTSTRAP));
+    }
+
+    /** Returns the last applied configuration, or empty if none has been applied yet. Throws if the file is unreadable. */
     static Optional<List<Member>> applied(Path current) throws IOException {
         restore(current);
         var entry = entry(current.resolve(APPLIED));
@@ -112,8 +118,8 @@ final class RaftConfigurationFiles {
 
     /**
      * Ensures that the configuration that Ratis has just written survives a power failure and a full disk. Writes the
-     * file itself if Ratis' write failed or if Ratis has since written an older configuration, which can happen because
-     * it writes from two threads.
+     * file itself if Ratis has since emptied it or written an older configuration, which can happen because it writes
+     * from two threads.
      */
     static synchronized void makeDurable(Path current, LogEntryProto configuration) throws IOException {
         for (var file : List.of(current.resolve(KEPT), current.resolve(APPLIED))) {

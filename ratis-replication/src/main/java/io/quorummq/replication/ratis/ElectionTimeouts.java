@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * twice the longest recent silence that ended by itself. If elections keep following each other, it doubles after each
  * one. After a minute or two of calm, the configured values apply again.
  *
- * <p>Ratis 3.3.0 fixes its timeouts when it creates a division. This class replaces the object in which Ratis keeps
+ * <p>Ratis 3.3.1 fixes its timeouts when it creates a division. This class replaces the object in which Ratis keeps
  * them.
  */
 public final class ElectionTimeouts implements DivisionProperties {

@@ -10,7 +10,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Delays the acknowledgement of entries until they are on disk. Ratis 3.3.0 does not wait for entries that a leader sends again, nor for
+ * Delays the acknowledgement of entries until they are on disk. Ratis 3.3.1 does not wait for entries that a leader sends again, nor for
  * entries that replace truncated ones, so a power failure on a majority could lose acknowledged messages.
  */
 final class FlushedAppendReplies {

@@ -19,7 +19,7 @@ import org.apache.ratis.util.ProtoUtils;
 /**
  * Passes Raft requests to Ratis one at a time.
  *
- * <p>Ratis 3.3.0 checks the term and position of an append under its lock, but changes the log after releasing the lock. A vote in
+ * <p>Ratis 3.3.1 checks the term and position of an append under its lock, but changes the log after releasing the lock. A vote in
  * between sees the old log, so a node could acknowledge an entry and also elect a candidate that lacks it. Every request that can
  * change the term or the log therefore holds the lock of this class, which is always acquired before Ratis' own. Ratis itself suspends
  * the election timer during an append.

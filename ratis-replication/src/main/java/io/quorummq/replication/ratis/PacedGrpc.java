@@ -25,14 +25,13 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis' gRPC transport with seven changes. First, a healthy follower receives its entries over a {@link FollowerLink}.
+ * Ratis' gRPC transport with six changes. First, a healthy follower receives its entries over a {@link FollowerLink}.
  * Second, the thread that sends to a follower wakes up only when there is something to send. Third, incoming requests
  * pass through a {@link GuardedServer}. Fourth, a follower that needs a snapshot transfer is notified a few times a
- * second; Ratis 3.3.0 notifies it again after every response, hundreds of times a second for the whole transfer. Fifth,
- * a follower whose files end exactly where the log begins needs no snapshot transfer. Sixth, a follower that has
- * received a snapshot is sent the log after it, even though it once acknowledged more entries than it has now. Without
- * these two changes, a follower could stay behind forever. Seventh, a busy leader abandons the admission of a new member
- * that has stopped responding.
+ * second; Ratis 3.3.1 notifies it again after every response, hundreds of times a second for the whole transfer. Fifth,
+ * a follower that has received a snapshot is sent the log after it, even though it once acknowledged more entries than
+ * it has now. It could otherwise stay behind forever. Sixth, a busy leader abandons the admission of a new member that
+ * has stopped responding.
  */
 public final class PacedGrpc implements RpcType {
     /** Creates the transport. Ratis instantiates it by class name. */
@@ -165,22 +164,6 @@ public final class PacedGrpc implements RpcType {
                             - follower.getLastRpcResponseTime().elapsedTimeMs(),
                     followersWaitMillisMin / 4
                             - follower.getLastHeartbeatSendTime().elapsedTimeMs());
-        }
-
-        @Override
-        public boolean shouldInstallSnapshot(boolean hasSnapshot) {
-            return super.shouldInstallSnapshot(hasSnapshot) && !canContinueFromSnapshot();
-        }
-
-        /**
-         * Returns whether the follower has reported that its files end right before the start of the log. Their last
-         * entry need not be in the log any more.
-         */
-        private boolean canContinueFromSnapshot() {
-            var follower = getFollower();
-            return follower.hasAttemptedToInstallSnapshot()
-                    && follower.getNextIndex() == follower.getSnapshotIndex() + 1
-                    && follower.getNextIndex() == getRaftLog().getStartIndex();
         }
 
         @Override

@@ -7,7 +7,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.JvmPauseMonitor;
 
 /**
- * Detects pauses of this process, caused by a signal, a suspended machine or a long garbage collection. Ratis 3.3.0 has
+ * Detects pauses of this process, caused by a signal, a suspended machine or a long garbage collection. Ratis 3.3.1 has
  * its own monitor, which makes a leader step down after every pause and shuts the server down after a long one. That
  * monitor is stopped, because a leader that was replaced learns so from the first response, and the only member of a
  * group cannot have been replaced.

@@ -16,7 +16,7 @@ import org.apache.ratis.util.AwaitToRun;
 /**
  * Closes a Raft server within a time limit.
  *
- * <p>Ratis 3.3.0 closes a log under its write lock and, while still holding it, joins the thread that evicts the log's
+ * <p>Ratis 3.3.1 closes a log under its write lock and, while still holding it, joins the thread that evicts the log's
  * cache. That thread may be waiting for the same lock, which is a deadlock. This class therefore stops the eviction
  * thread first, without the lock; closing it a second time does nothing. The time limit covers anything else that may
  * hang.

@@ -11,7 +11,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/** Rewrites the valid requests that Ratis 3.3.0 mishandles on a follower into requests that it handles correctly. */
+/** Rewrites the valid requests that Ratis 3.3.1 mishandles on a follower into requests that it handles correctly. */
 final class RequestCorrections {
     private RequestCorrections() {}
 

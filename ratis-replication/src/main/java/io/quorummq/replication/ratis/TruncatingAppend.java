@@ -15,7 +15,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * An append whose entries conflict with the log. It works around two faults of Ratis 3.3.0, and no other request may run meanwhile.
+ * An append whose entries conflict with the log. It works around two faults of Ratis 3.3.1, and no other request may run meanwhile.
  *
  * <p>Until a truncation is on disk, the flush index still counts the replaced entries, so this blocks until then. The truncation also
  * discards the configurations among the new entries, which Ratis has adopted just before, so the new entries are passed to it twice.

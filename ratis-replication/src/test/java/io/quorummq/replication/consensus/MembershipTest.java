@@ -340,6 +340,22 @@ final class MembershipTest {
         }
     }
 
+    /** Simulates a start on a full disk before the first election: Ratis leaves its file of initial members empty. */
+    @Test
+    void startsAfterFailedWriteOfInitialMembers() throws Exception {
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings()).form()) {
+            var node = cluster.leader();
+            node.raft.close();
+            Files.delete(node.log().resolve("raft-meta.conf.kept"));
+            Files.delete(node.log().resolve("raft-meta.conf"));
+            Files.write(node.log().resolve("raft-meta.bootstrap"), new byte[0]);
+
+            node.raft.open(RaftMember.StartupMode.RESTART);
+
+            assertThat(node.raft.membership().members()).containsExactly(node.member);
+        }
+    }
+
     private static void assertRefused(TestCluster.Node leader, List<Member> now, List<Member> next, String why) {
         assertThatThrownBy(() -> leader.raft.membership().change(now, next).get(30, TimeUnit.SECONDS))
                 .hasMessageContaining(why);

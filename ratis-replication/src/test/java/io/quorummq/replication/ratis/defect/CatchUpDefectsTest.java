@@ -72,17 +72,17 @@ final class CatchUpDefectsTest {
 
     /** A heartbeat is due only every five minutes here, so the responses alone cause the notices. */
     @Test
-    void followerThatEndsWhereTheLogBeginsIsNotifiedWithoutPause() throws IOException {
+    void followerThatNeedsSnapshotIsNotifiedWithoutPause() throws IOException {
         var notices = new AtomicInteger();
         CodeInjectionForTesting.put(
                 NOTICE_ARRIVES,
                 (local, remote, arguments) -> local.toString().equals("behind") && notices.incrementAndGet() > 0);
         try (var leader = new PlainServer(directory, "self");
                 var follower = new PlainServer(directory, "behind")) {
-            follower.snapshot = new FileListSnapshotInfo(List.of(), 1, 10);
+            follower.snapshot = new FileListSnapshotInfo(List.of(), 1, 5);
             follower.startWith(List.of(leader.self()));
-            leader.snapshot = follower.snapshot;
-            leader.start();
+            leader.snapshot = new FileListSnapshotInfo(List.of(), 1, 10);
+            leader.startWith(List.of(follower.self()));
             leader.append(1, entry(1, 10), entry(1, 11), entry(1, 12)).join();
             leader.snapshot = new FileListSnapshotInfo(List.of(), 1, 11);
 

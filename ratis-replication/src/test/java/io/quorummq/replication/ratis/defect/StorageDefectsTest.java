@@ -2,7 +2,6 @@
 package io.quorummq.replication.ratis.defect;
 
 import static io.quorummq.replication.ratis.defect.PlainServer.PATIENCE;
-import static io.quorummq.replication.ratis.defect.PlainServer.configuration;
 import static io.quorummq.replication.ratis.defect.PlainServer.entry;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -77,16 +76,15 @@ final class StorageDefectsTest {
     }
 
     @Test
-    void failuresOfTheConfigurationFileAreIgnored() throws IOException {
-        try (var storage = storage()) {
-            var file = directory.resolve("raft/current/raft-meta.conf");
-            Files.createDirectory(file.resolveSibling("raft-meta.conf.tmp"));
+    void emptyBootstrapFilePreventsStart() throws IOException {
+        try (var follower = new PlainServer(directory, "self")) {
+            follower.start();
+            var current = follower.division().getRaftStorage().getStorageDir().getCurrentDir();
+            follower.server().close();
 
-            storage.writeRaftConfiguration(configuration(1, 0, "c"));
-            assertThat(file).doesNotExist();
+            Files.write(current.toPath().resolve("raft-meta.bootstrap"), new byte[0]);
 
-            Files.writeString(file, "corrupt");
-            assertThat(storage.readRaftConfiguration()).isNull();
+            assertThatThrownBy(follower::start).hasStackTraceContaining("Invalid empty bootstrap configuration");
         }
     }
 

@@ -40,7 +40,6 @@ import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.LoginOptions;
 import io.quorummq.core.thread.Poller;
 import java.io.PrintWriter;
-import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -65,7 +64,7 @@ public final class Main {
 
     static int execute(String... words) {
         // The default writer of picocli does not detect a broken pipe.
-        var out = new PrintWriter(System.out, true, Charset.defaultCharset());
+        var out = new PrintWriter(System.out, true, System.out.charset());
         return commandLineFor(words).setOut(out).execute(words);
     }
 

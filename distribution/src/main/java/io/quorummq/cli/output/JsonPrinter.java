@@ -12,7 +12,6 @@ import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.quorummq.core.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.Charset;
 import org.jspecify.annotations.Nullable;
 
 /** Prints a JSON value followed by a line separator. */
@@ -20,8 +19,7 @@ public final class JsonPrinter {
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
             // Escape non-ASCII characters, which would be printed as question marks in a locale that lacks them.
-            .configure(
-                    JsonWriteFeature.ESCAPE_NON_ASCII, !Charset.defaultCharset().equals(UTF_8))
+            .configure(JsonWriteFeature.ESCAPE_NON_ASCII, !System.out.charset().equals(UTF_8))
             .build();
 
     private JsonPrinter() {}

@@ -86,7 +86,7 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
     <!-- Test processes are short-lived and load thousands of library classes. The nodes that torture starts still verify ours. Stacks have the size of a node's. -->
-    <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xss8m -Xmx${test.heap.max} -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
+    <test.jvm.options>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xss8m -Xmx${test.heap.max} -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
     <!-- The JUnit tag expressions that select the tests. The profiles below set those of the other levels. -->
     <unit.tests>!slow &amp; !long</unit.tests>
     <system.tests>smoke</system.tests>

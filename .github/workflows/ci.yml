@@ -41,12 +41,20 @@ jobs:
       LANG: C.UTF-8
       LEVEL: ${{ matrix.level }}
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq bzip2 curl git maven openjdk-17-jdk-headless procps
+      - run: apt-get update -qq && apt-get install -y -qq bzip2 curl git procps
       - uses: actions/checkout@v5
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      # Debian 12 has older versions. The sandbox of the package tests needs the JDK on the root file system.
+      - name: Install Java 25, Node.js 26 and Maven 3.10
+        env:
+          VERSION: 3.10.3
+        run: |
+          micromamba create -q -y -p /opt/toolchain -c conda-forge openjdk=25 nodejs=26
+          curl -fsSL "https://archive.apache.org/dist/maven/maven-3/$VERSION/binaries/apache-maven-$VERSION-bin.tar.gz" | tar -xz -C /opt
+          ln -s /opt/toolchain/lib/jvm/bin/* /opt/toolchain/bin/node /opt/toolchain/bin/np[mx] "/opt/apache-maven-$VERSION/bin/mvn" /usr/local/bin/
       # In a container, HOME is not the account's home directory, which Java would use.
       - run: echo "MAVEN_OPTS=-Duser.home=$HOME" >>"$GITHUB_ENV"
       - uses: actions/cache@v4

@@ -1,6 +1,6 @@
 # Build from the unpacked tarball: docker build -t quorummq .
-# The base image must provide Java 17 or newer, bash and useradd, and openssl for the Helm chart's client TLS.
-ARG BASE=eclipse-temurin:17-jre
+# The base image must provide Java 25 or newer, bash and useradd, and openssl for the Helm chart's client TLS.
+ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 
 COPY lib/*.jar /opt/quorummq/lib/

@@ -42,7 +42,7 @@ final class LauncherTest {
         esac
         for word in "$@"; do
             case $word in
-                -XX:ArchiveClassesAtExit=* | -XX:AOTCacheOutput=*) echo classes >"${word#*=}"; exit 0 ;;
+                -XX:AOTCacheOutput=*) echo classes >"${word#*=}"; exit 0 ;;
                 -XX:SharedArchiveFile=*.part-*) echo commands >"${word#*=}"; echo dumped; exit "${DUMP_EXIT:-0}" ;;
             esac
         done
@@ -50,7 +50,7 @@ final class LauncherTest {
         """;
     private static final String MAVEN = """
         #!/bin/sh
-        [ "$1" != --version ] || { echo 'Apache Maven 3.9.0'; exit 0; }
+        [ "$1" != --version ] || { echo "Apache Maven $MAVEN_VERSION"; exit 0; }
         app=checkout/distribution/target/quorummq
         mkdir -p $app/bin $app/lib
         printf '#!/bin/sh\\necho built "$@"' >$app/bin/quorummq
@@ -71,7 +71,7 @@ final class LauncherTest {
         write("my app/lib/new-library-1.jar", "");
         write(script, Files.readString(Path.of(LAUNCHER)));
         write("jdk/bin/java", JAVA);
-        useJava("17.0.1");
+        useJava("25.0.1");
     }
 
     @Test
@@ -84,15 +84,15 @@ final class LauncherTest {
 
     @Test
     void newArchiveReplacesArchiveOfOlderJars() throws Exception {
-        var outdated = write("my app/lib/classes-17.0.1-1.jsa", "of other jars");
-        var ofAnotherJava = write("my app/lib/classes-21.0.1-1.jsa", "in use perhaps");
+        var outdated = write("my app/lib/classes-25.0.1-1.jsa", "of other jars");
+        var ofAnotherJava = write("my app/lib/classes-26.0.1-1.jsa", "in use perhaps");
 
         var made = Path.of(launch("class-archive"));
 
         assertThat(made).hasContent("classes").hasParentRaw(lib);
         assertThat(outdated).doesNotExist();
         assertThat(ofAnotherJava).exists();
-        assertThat(launch("run")).contains("-XX:SharedArchiveFile=" + made);
+        assertThat(launch("run")).contains("-XX:AOTCache=" + made);
     }
 
     @Test
@@ -109,7 +109,7 @@ final class LauncherTest {
         var made = Path.of(launch("class-archive", "--client"));
 
         assertThat(made).hasContent("commands");
-        assertThat(lib).isDirectoryNotContaining("glob:**/classes-17*");
+        assertThat(lib).isDirectoryNotContaining("glob:**/classes-25*");
         assertThat(launch("new-command"))
                 .contains("-XX:SharedArchiveFile=" + made, "picocli-1.jar", "new-library-1.jar")
                 .doesNotContain("artemis-server-1.jar", "BytecodeVerification");
@@ -133,7 +133,7 @@ final class LauncherTest {
         environment.putAll(
                 Map.of("LD_PRELOAD", "/usr/$LIB/faketime/libfaketime.so.1", "FAKETIME", "+400d", "NO_FAKE_STAT", "1"));
 
-        assertThat(launch("run")).contains("-XX:SharedArchiveFile=" + made).doesNotContain("LD_PRELOAD");
+        assertThat(launch("run")).contains("-XX:AOTCache=" + made).doesNotContain("LD_PRELOAD");
     }
 
     @Test
@@ -164,30 +164,31 @@ final class LauncherTest {
     }
 
     @Test
-    void java25UsesAnAheadOfTimeCacheUnlessTheOperatorControlsSharing() throws Exception {
-        assertThat(launch("run")).doesNotContain("CompactObjectHeaders", "native-access");
-        useJava("25.0.1");
-
+    void nodeUsesAnAheadOfTimeCacheUnlessTheOperatorControlsSharing() throws Exception {
         var cache = launch("class-archive");
 
         assertThat(launch("run")).contains("-XX:AOTCache=" + cache, "-XX:+UseCompactObjectHeaders");
-        assertThat(launch("queue", "list")).contains("-XX:SharedArchiveFile=").doesNotContain("AOTCache", "COMPAT");
+        assertThat(launch("queue", "list")).contains("-XX:SharedArchiveFile=").doesNotContain("AOTCache");
         environment.put("QUORUMMQ_JAVA_OPTS", "-Xmx1g -Xshare:off");
         assertThat(launch("run")).contains("-Xshare:off").doesNotContain("AOTCache");
     }
 
     @Test
-    void checkoutChecksJavaAndBuildsOnce() throws Exception {
+    void checkoutChecksJavaAndMavenAndBuildsOnce() throws Exception {
         script = "checkout/quorummq";
         write(script, Files.readString(Path.of("../quorummq")));
         write("checkout/distribution/" + LAUNCHER, Files.readString(Path.of(LAUNCHER)));
         write("jdk/bin/javac", "");
         environment.put("PATH", write("maven/mvn", MAVEN).getParent() + ":" + System.getenv("PATH"));
 
-        useJava("11.0.2");
-        assertThat(launchExpecting(2, "run")).contains("is version 11.0.2").hasLineCount(1);
+        useJava("24.0.2");
+        assertThat(launchExpecting(2, "run")).contains("is version 24.0.2").hasLineCount(1);
 
-        useJava("17.0.1");
+        useJava("25.0.1");
+        environment.put("MAVEN_VERSION", "3.9.16");
+        assertThat(launchExpecting(2, "run")).contains("is version 3.9.16").hasLineCount(1);
+
+        environment.put("MAVEN_VERSION", "3.10.0");
         assertThat(launch("queue", "list")).startsWith("quorummq: building").endsWith("built queue list");
         assertThat(launch("queue", "list")).isEqualTo("built queue list");
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the launcher gives client commands a shorter class path and their own class-data archive. */
+/** Tests that the launcher gives a node its class-data archive, and client commands their own and a shorter class path. */
 final class ClientCommandsIT {
     private static final String COMMANDS = """
         queue create q
@@ -67,6 +67,7 @@ final class ClientCommandsIT {
             }
 
             assertRemoteCommandsNeedNoInstance(directory);
+            assertJsonSuitsTheLocale(launcher, directory);
             assertThat(launcher.with(Map.of("QUORUMMQ_JAVA_OPTS", "-Xlog:class+load"))
                             .run("queue", "list")
                             .out())
@@ -81,15 +82,44 @@ final class ClientCommandsIT {
                     "sh",
                     "-c",
                     "\"$0\" queue list --home quorummq-data --watch --interval 1 --json | head -n 1",
-                    DistributionLauncher.assembledDirectory()
-                            .resolve("bin/quorummq")
-                            .toString());
+                    script());
             assertThat(DistributionLauncher.run(
                                     intoHead.directory(directory.toFile()), directory, Duration.ofMinutes(1))
                             .out())
                     .as("a watch ends with its reader")
                     .contains("DLQ");
         }
+    }
+
+    @Test
+    void nodeStartsFromItsArchiveWithoutWarnings(@TempDir Path directory) throws Exception {
+        var launcher = DistributionLauncher.assembled(directory);
+        var archive = launcher.run("class-archive").out().strip();
+
+        try (var node = RunningNode.start(launcher, directory)) {
+            assertThat(archive).endsWith(".jsa");
+            assertThat(Path.of("/proc/" + node.pid() + "/maps")).content().contains(archive);
+            assertThat(node.err() + node.out()).doesNotContain("WARNING", "VM warning", "[error]");
+        }
+    }
+
+    private static String script() {
+        return DistributionLauncher.assembledDirectory().resolve("bin/quorummq").toString();
+    }
+
+    private static void assertJsonSuitsTheLocale(DistributionLauncher launcher, Path directory) throws Exception {
+        var unicode = launcher.with(Map.of("LC_ALL", "C.UTF-8"));
+        var ascii = launcher.with(Map.of("LC_ALL", "C"));
+        assertThat(launcher.run("queue", "create", "accents").exitCode()).isZero();
+        // The locale of this process may lack the character, so it cannot be an argument.
+        var send = new ProcessBuilder("sh", "-c", "printf 'caf\\303\\251' | \"$0\" send accents", script())
+                .directory(directory.toFile());
+        assertThat(DistributionLauncher.run(send, directory, Duration.ofMinutes(1))
+                        .exitCode())
+                .isZero();
+
+        assertThat(unicode.run("queue", "browse", "accents", "--json").out()).contains("café");
+        assertThat(ascii.run("queue", "browse", "accents", "--json").out()).contains("caf\\u00E9");
     }
 
     private static void assertRemoteCommandsNeedNoInstance(Path directory) throws Exception {

@@ -48,9 +48,11 @@ final class Sandbox implements AutoCloseable {
             MissingPrerequisite.skipTest("a sandbox needs root, namespaces and overlayfs: " + said);
         }
         var sandbox = new Sandbox(process, scratch);
-        if (!sandbox.attempt("java -version && ! id quorummq").isSuccess()) {
+        if (!sandbox.attempt("runuser -u nobody -- java -version && ! id quorummq")
+                .isSuccess()) {
             sandbox.close();
-            MissingPrerequisite.skipTest("a sandbox needs /usr/bin/java, and a machine without the user quorummq");
+            MissingPrerequisite.skipTest(
+                    "a sandbox needs a JDK on the root file system that all users can run, and no user quorummq");
         }
         sandbox.copyResource("systemctl", "/usr/local/bin");
         return sandbox;

@@ -20,12 +20,10 @@ import java.util.Objects;
 
 /**
  * Builds one class-data archive in a separate JVM. The launcher passes the archive's file, class path and JVM options
- * in system properties, because it must use the same ones later.
+ * in system properties, because it must use the same ones later. The archive of a node is an ahead-of-time cache, whose
+ * classes are also linked.
  */
 final class ClassArchive {
-    /** From this version, the archive of a node is an ahead-of-time cache, whose classes are also linked. */
-    private static final int JAVA_WITH_AOT_CACHE = 25;
-
     private final Path app = InstallationDirectory.ofThisProcess().directory();
     private final boolean isForClients;
     private final PrintWriter err;
@@ -68,8 +66,7 @@ final class ClassArchive {
             java(scratch, "-XX:DumpLoadedClassList=" + classes, "io.quorummq.Rehearsal");
             java(scratch, "-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + part);
         } else {
-            var option = Runtime.version().feature() < JAVA_WITH_AOT_CACHE ? "ArchiveClassesAtExit" : "AOTCacheOutput";
-            java(scratch, "-XX:" + option + "=" + part, "io.quorummq.Main", "demo", "--nodes", "1");
+            java(scratch, "-XX:AOTCacheOutput=" + part, "io.quorummq.Main", "demo", "--nodes", "1");
         }
         if (isEmpty(part)) {
             throw failure(scratch);

@@ -19,7 +19,7 @@ public record Terminal(boolean isPresent, Poller poller) {
     /** A carriage return without a line feed is included, because it lets text overwrite its own line. */
     private static final Pattern CONTROL = Pattern.compile("(?!\\t|\\r?\\n)\\p{Cc}");
 
-    // The launcher selects the console implementation that is null when there is no terminal.
+    // Only Java 22 to 24 provide a console when there is no terminal.
     @SuppressWarnings("SystemConsoleNull")
     public static Terminal ofThisProcess() {
         return new Terminal(System.console() != null, Poller.SYSTEM);

@@ -43,6 +43,8 @@ final class TemporaryInstallation implements AutoCloseable {
         var arguments = Files.write(
                 directory.resolve("java-arguments"),
                 Stream.of(
+                                "--enable-native-access=ALL-UNNAMED",
+                                "--sun-misc-unsafe-memory-access=allow",
                                 "-Xmx512m",
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",

@@ -44,7 +44,7 @@ final class Paging {
             var items = JsonValues.objects(members, page.fields().get(0).actionName());
             var response = page.select(members);
             if (members.get("totalCount") instanceof Number remaining && remaining.intValue() > items.size()) {
-                var last = items.get(items.size() - 1);
+                var last = items.getLast();
                 var parts = Stream.of(key).map(last::get).map(String::valueOf).toList();
                 response.put(NEXT_CURSOR.name(), encode(Pagination.key(parts)));
             }

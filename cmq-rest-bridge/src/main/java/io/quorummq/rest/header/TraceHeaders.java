@@ -99,7 +99,7 @@ public final class TraceHeaders {
             }
         }
         while (isTooLong(entries)) {
-            entries.remove(entries.size() - 1);
+            entries.removeLast();
         }
         return entries.isEmpty() ? Optional.empty() : Optional.of(String.join(",", entries));
     }

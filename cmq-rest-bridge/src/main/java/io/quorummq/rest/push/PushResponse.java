@@ -50,7 +50,7 @@ record PushResponse(int status, Optional<Duration> retryAfter) {
     }
 
     private static Duration limited(double seconds) {
-        return Duration.ofSeconds(Math.max(PAUSE_SECONDS_MIN, Math.min(PAUSE_SECONDS_MAX, (long) Math.ceil(seconds))));
+        return Duration.ofSeconds(Math.clamp((long) Math.ceil(seconds), PAUSE_SECONDS_MIN, PAUSE_SECONDS_MAX));
     }
 
     boolean isSuccess() {

@@ -164,7 +164,7 @@ final class PushWindow implements PushDelivery {
         synchronized (this) {
             asks = false;
             // The endpoint may have failed since the messages were requested.
-            fit = Math.max(0, Math.min(messages.size(), availableSlots(clock.instant())));
+            fit = Math.clamp(availableSlots(clock.instant()), 0, messages.size());
             posted += fit;
         }
         messages.subList(0, fit).forEach(this::pushIfMemoryAvailable);

@@ -105,7 +105,7 @@ public final class QuarantineCommand implements Runnable {
             if (page.number("totalCount") <= wanted) {
                 return messages;
             }
-            last = messages.get(messages.size() - 1).text("msgId");
+            last = messages.getLast().text("msgId");
         }
         spec.commandLine().getErr().println("there are more messages: use --after " + last);
         return messages;

@@ -32,7 +32,7 @@ final class QueuesOptions {
     /** Throws {@link IllegalArgumentException} if an option is invalid. */
     QueuesBenchmark.Settings settings() {
         BenchSettings.checkRange("--queues", queues, QUEUES_MIN, QUEUES_MAX);
-        var fewest = Math.max(SHARD_QUEUES_MIN, (queues + SHARDS_MAX - 1) / SHARDS_MAX);
+        var fewest = Math.max(SHARD_QUEUES_MIN, Math.ceilDiv(queues, SHARDS_MAX));
         BenchSettings.checkRange("--shard-queues", shardQueues, fewest, queues / 2);
         BenchSettings.checkRange("--kills", kills, 1, FailoverOptions.KILLS_MAX);
         return new QueuesBenchmark.Settings(queues, shardQueues, kills, clusters.settings());

@@ -51,7 +51,7 @@ final class FaultScheduler {
             left.addAll(faults);
             Collections.shuffle(left, random);
         }
-        return left.remove(left.size() - 1);
+        return left.removeLast();
     }
 
     /** Returns whether all faults have been injected equally often. */

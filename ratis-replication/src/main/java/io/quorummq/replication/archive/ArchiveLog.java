@@ -59,7 +59,7 @@ public final class ArchiveLog implements Closeable {
             segment = new ArchiveSegment(directory, 1, cluster);
             length.set(segment.create(position));
         } else {
-            segment = segments.get(segments.size() - 1);
+            segment = segments.getLast();
             segment.read((record, end) -> {
                 position = record.advance(position);
                 if (record instanceof ArchivePosition) {

@@ -56,7 +56,7 @@ record ArchiveReplay(List<ArchiveSegment> segments, int endOffset, ArchivePositi
     }
 
     ArchiveSegment lastSegment() {
-        return segments.get(segments.size() - 1);
+        return segments.getLast();
     }
 
     /**

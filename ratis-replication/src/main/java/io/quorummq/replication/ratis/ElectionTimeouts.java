@@ -155,7 +155,7 @@ public final class ElectionTimeouts implements DivisionProperties {
 
     private void adapt(long elections) {
         var usual = configured.minRpcTimeoutMs();
-        var fruitless = Math.min(Math.max(0, elections - USUAL_ELECTIONS_MAX), Integer.SIZE / 2);
+        var fruitless = Math.clamp(elections - USUAL_ELECTIONS_MAX, 0, Integer.SIZE / 2);
         var wanted = Math.max(usual << fruitless, 2 * Math.max(now.silenceMillis, before.silenceMillis));
         minMillisBefore = minMillis;
         minMillis = Math.min(wanted, Math.max(usual, MIN_MILLIS_MAX));

@@ -37,7 +37,7 @@ public final class FsyncTimes implements Timekeeper {
     }
 
     public synchronized Summary summary() {
-        var last = Arrays.copyOf(nanos, (int) Math.max(1, Math.min(count, KEPT)));
+        var last = Arrays.copyOf(nanos, Math.clamp(count, 1, KEPT));
         Arrays.sort(last);
         return new Summary(
                 count, Arrays.stream(last).sum() / last.length, last[last.length * 99 / 100], last[last.length - 1]);

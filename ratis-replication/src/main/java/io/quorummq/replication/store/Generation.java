@@ -59,7 +59,7 @@ public record Generation(int number) implements Comparable<Generation> {
      * copy cannot know which generations its lost history or other copies have reached.
      */
     public long storageIdFloor(Instant begun) {
-        var millis = Math.min(Math.max(0, begun.toEpochMilli() - ID_EPOCH.toEpochMilli()), ID_MILLIS_MAX);
+        var millis = Math.clamp(begun.toEpochMilli() - ID_EPOCH.toEpochMilli(), 0, ID_MILLIS_MAX);
         return ((long) number << STORAGE_ID_BITS) + (millis << ID_BITS_PER_MILLISECOND);
     }
 

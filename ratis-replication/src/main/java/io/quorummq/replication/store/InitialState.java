@@ -52,7 +52,7 @@ public final class InitialState {
 
     private FileImage image(FileId id, FileName name, Content content) throws IOException {
         var length = content.length();
-        var sums = new int[Math.toIntExact((length + blockSums.blockBytes() - 1) / blockSums.blockBytes())];
+        var sums = new int[Math.toIntExact(Math.ceilDiv(length, blockSums.blockBytes()))];
         var bytes = ByteBuffer.allocate(blockSums.blockBytes());
         var zeroFrom = 0L;
         for (int block = 0; block < sums.length; block++) {

@@ -144,7 +144,7 @@ record Manifest(
         long length = in.getLong();
         long zeroFrom = in.getLong();
         var name = Entry.name(in);
-        var sums = new int[(int) ((length + blockBytes - 1) / blockBytes)];
+        var sums = new int[(int) Math.ceilDiv(length, blockBytes)];
         for (int block = 0; block < sums.length; block++) {
             sums[block] = in.getInt();
         }

@@ -291,7 +291,7 @@ final class StoredFile {
     }
 
     private int blocks(long bytes) {
-        return (int) ((bytes + blockBytes - 1) / blockBytes);
+        return (int) Math.ceilDiv(bytes, blockBytes);
     }
 
     private int block(long offset) {

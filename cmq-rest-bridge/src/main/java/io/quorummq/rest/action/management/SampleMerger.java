@@ -25,7 +25,7 @@ final class SampleMerger {
     }
 
     private static boolean covers(List<Map<String, Object>> history, long time) {
-        return !history.isEmpty() && timeOf(history.get(0)) <= time && time <= timeOf(history.get(history.size() - 1));
+        return !history.isEmpty() && timeOf(history.get(0)) <= time && time <= timeOf(history.getLast());
     }
 
     private static Map<String, Object> sumAt(Map<String, Object> sample, List<List<Map<String, Object>>> histories) {

@@ -87,7 +87,7 @@ public final class MessageParams {
         try {
             var given = params.integer(QueueAttribute.POLLING_WAIT.parameter())
                     .orElse((int) QueueAttribute.POLLING_WAIT.max());
-            return Duration.ofSeconds(Math.max(0, Math.min(given, QueueAttribute.POLLING_WAIT.max())));
+            return Duration.ofSeconds(Math.clamp(given, 0, QueueAttribute.POLLING_WAIT.max()));
         } catch (CmqException refusedLater) {
             return Duration.ZERO;
         }

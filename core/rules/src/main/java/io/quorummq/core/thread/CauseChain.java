@@ -32,6 +32,6 @@ public final class CauseChain {
     /** Returns the innermost cause, or the failure itself if it has no cause. */
     public static Throwable root(Throwable failure) {
         var chain = of(failure);
-        return chain.get(chain.size() - 1);
+        return chain.getLast();
     }
 }

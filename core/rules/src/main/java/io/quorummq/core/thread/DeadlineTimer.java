@@ -37,7 +37,7 @@ public final class DeadlineTimer {
             armed.cancel(false);
         }
         try {
-            var wait = Math.min(CLOCK_CHECK_MILLIS, Math.max(0, time.getAsLong() - clock.millis()));
+            var wait = Math.clamp(time.getAsLong() - clock.millis(), 0, CLOCK_CHECK_MILLIS);
             armed = timer.schedule(this::fire, wait, TimeUnit.MILLISECONDS);
             armedFor = time.getAsLong();
         } catch (RejectedExecutionException stopping) {

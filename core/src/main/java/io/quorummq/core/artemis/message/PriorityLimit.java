@@ -11,7 +11,7 @@ public final class PriorityLimit implements SendStep {
     /** Corrects a message that was sent or loaded. */
     public static void applyTo(Message message) {
         var priority = message.getPriority();
-        var limited = (byte) Math.max(0, Math.min(priority, AMQPMessage.MAX_MESSAGE_PRIORITY));
+        var limited = (byte) Math.clamp(priority, 0, AMQPMessage.MAX_MESSAGE_PRIORITY);
         if (priority != limited) {
             // AMQP's priority is unsigned, and its setter limits only the value that queues use.
             message.setPriority(message instanceof AMQPMessage ? priority : limited);

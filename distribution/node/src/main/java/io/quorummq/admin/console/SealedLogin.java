@@ -51,7 +51,7 @@ record SealedLogin(String key, String text) {
                         "The login has " + out.size() + " bytes; allowed in the console: at most "
                                 + PLAINTEXT_BYTES_MAX);
             }
-            var padded = Arrays.copyOf(bytes.toByteArray(), (out.size() + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES);
+            var padded = Arrays.copyOf(bytes.toByteArray(), Math.ceilDiv(out.size(), BLOCK_BYTES) * BLOCK_BYTES);
             var encrypted = cipher(Cipher.ENCRYPT_MODE, key).doFinal(padded);
             return new SealedLogin(
                     HexFormat.of().formatHex(key),

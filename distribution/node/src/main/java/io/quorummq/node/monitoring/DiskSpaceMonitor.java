@@ -138,7 +138,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
      * number of bytes.
      */
     static long pauseMillis(long spareBytes) {
-        return Math.max(PAUSE_MILLIS_MIN, Math.min(PAUSE_MILLIS_MAX, spareBytes / BYTES_PER_MILLI_MAX));
+        return Math.clamp(spareBytes / BYTES_PER_MILLI_MAX, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
     }
 
     public DiskSpace space() {

@@ -60,7 +60,7 @@ record ExpendableLogs(Path directory, Path data) {
                 .limit(Math.max(0, files.size() - 1))
                 .mapToLong(file -> file.toFile().length())
                 .sum();
-        return newerBytes >= AUDIT_BYTES_KEPT ? Optional.of(files.get(files.size() - 1)) : Optional.empty();
+        return newerBytes >= AUDIT_BYTES_KEPT ? Optional.of(files.getLast()) : Optional.empty();
     }
 
     private List<Path> newestFirst(String glob) throws IOException {

@@ -63,7 +63,7 @@ record StackFrames(List<StackTraceElement> frames) {
 
     /** Returns the method at which the task entered the engine. */
     String task() {
-        var entry = frames.get(frames.size() - 1);
+        var entry = frames.getLast();
         return entry.getClassName() + "." + entry.getMethodName();
     }
 

@@ -20,7 +20,7 @@ enum BitFlipTarget {
         @Override
         FlippedBit flip(NodeFiles files, RandomGenerator random) throws IOException {
             var segments = files.segments();
-            var segment = segments.get(segments.size() - 1);
+            var segment = segments.getLast();
             var written = written(segment);
             if (written < BYTES_MIN) {
                 segment = segments.get(Math.max(0, segments.size() - 2));
@@ -33,7 +33,7 @@ enum BitFlipTarget {
         @Override
         FlippedBit flip(NodeFiles files, RandomGenerator random) throws IOException {
             var manifests = files.manifests();
-            var newest = manifests.get(manifests.size() - 1);
+            var newest = manifests.getLast();
             return FlippedBit.in(newest, random.nextLong(Files.size(newest)), random.nextInt(Byte.SIZE));
         }
     },
@@ -42,7 +42,7 @@ enum BitFlipTarget {
         @Override
         FlippedBit flip(NodeFiles files, RandomGenerator random) throws IOException {
             var manifests = files.manifests();
-            var checkpoint = Files.getLastModifiedTime(manifests.get(manifests.size() - 1));
+            var checkpoint = Files.getLastModifiedTime(manifests.getLast());
             var candidates = new ArrayList<Path>();
             for (var file : files.contents()) {
                 if (Files.size(file) > 0 && Files.getLastModifiedTime(file).compareTo(checkpoint) < 0) {

@@ -110,7 +110,7 @@ public final class ApplicationReport {
             var cells = new ArrayList<>(List.of(fault, library.toString()));
             Stream.of(Count.values()).forEach(count -> cells.add(Long.toString(counts.getOrDefault(count, 0L))));
             var sorted = pauseMillis.stream().sorted().toList();
-            cells.add(sorted.isEmpty() ? "-" : sorted.get(sorted.size() / 2) + ", " + sorted.get(sorted.size() - 1));
+            cells.add(sorted.isEmpty() ? "-" : sorted.get(sorted.size() / 2) + ", " + sorted.getLast());
             return "| " + String.join(" | ", cells) + " |";
         }
     }

@@ -26,7 +26,7 @@ final class DeliveryOrderChecker {
     void received(String client, MessageHistories.MessagePosition message) {
         var epochs = consumers.get(client);
         if (epochs != null) {
-            epochs.get(epochs.size() - 1).received(message);
+            epochs.getLast().received(message);
         }
     }
 

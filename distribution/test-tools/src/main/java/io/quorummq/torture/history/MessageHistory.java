@@ -160,7 +160,7 @@ final class MessageHistory {
     /** Returns the time of the first delivery. The message must have been received. */
     long firstReceived() {
         var all = receptions();
-        return all.get(all.size() - 1).answered();
+        return all.getLast().answered();
     }
 
     synchronized boolean isReceived() {

@@ -82,7 +82,7 @@ final class JmsSendingClient
                 var message = outlet.message(sending.session(), body);
                 producer.send(message, DeliveryMode.NON_PERSISTENT, producer.getPriority(), producer.getTimeToLive());
             }
-            sending.send(bodies.get(bodies.size() - 1), Duration.ZERO);
+            sending.send(bodies.getLast(), Duration.ZERO);
         });
     }
 

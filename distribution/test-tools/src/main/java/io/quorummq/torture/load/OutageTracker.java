@@ -149,8 +149,7 @@ public final class OutageTracker {
     public record OutageStats(String fault, LoadProtocol protocol, int rounds, Duration median, Duration worst) {
         private static OutageStats of(String fault, LoadProtocol protocol, List<Duration> outages) {
             var sorted = outages.stream().sorted().toList();
-            return new OutageStats(
-                    fault, protocol, sorted.size(), sorted.get(sorted.size() / 2), sorted.get(sorted.size() - 1));
+            return new OutageStats(fault, protocol, sorted.size(), sorted.get(sorted.size() / 2), sorted.getLast());
         }
     }
 

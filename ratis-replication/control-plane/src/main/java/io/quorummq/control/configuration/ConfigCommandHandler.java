@@ -92,7 +92,7 @@ final class ConfigCommandHandler {
                 .filter(revision -> revision.number() == wanted)
                 .findFirst()
                 .orElseThrow(() -> new PeerRejectedException("there is no revision " + wanted + "; allowed: "
-                        + kept.get(kept.size() - 1).number() + " to " + current.number()));
+                        + kept.getLast().number() + " to " + current.number()));
     }
 
     private CompletableFuture<Proposal> propose(String text, String origin, LeaderContext leader)

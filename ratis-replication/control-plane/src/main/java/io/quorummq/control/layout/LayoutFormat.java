@@ -155,6 +155,6 @@ public final class LayoutFormat {
         if (shards.isEmpty() || !number.equals(Integer.toString(shards.size()))) {
             throw new IllegalArgumentException("the shards are out of order");
         }
-        shards.add(change.apply(shards.remove(shards.size() - 1)));
+        shards.add(change.apply(shards.removeLast()));
     }
 }

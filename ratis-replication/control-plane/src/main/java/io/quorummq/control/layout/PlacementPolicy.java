@@ -43,7 +43,7 @@ public record PlacementPolicy(
 
     /** Returns the number of replicas that a node has if the given data shards are spread evenly. */
     public int evenShare(int dataShards, int nodes) {
-        return (dataShards * copiesOn(nodes) + nodes - 1) / nodes;
+        return Math.ceilDiv(dataShards * copiesOn(nodes), nodes);
     }
 
     public boolean isPausedAt(long clusterMillis) {

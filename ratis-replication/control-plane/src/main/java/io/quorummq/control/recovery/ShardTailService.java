@@ -134,7 +134,7 @@ final class ShardTailService implements PeerService {
                 return new ShardTail(LogBatch.missing(shard.number()), 0);
             }
             entries.add(ShippedEntry.of(shard.number(), entry.get(), dependencies));
-            bytes += entries.get(entries.size() - 1).encodedBytes();
+            bytes += entries.getLast().encodedBytes();
         }
         if (bytesMax > 0) {
             retain(request.reader(), afterIndex, log);

@@ -98,7 +98,7 @@ record OpenWireRange(List<Delivery> held, int first, int last) {
             this.id = id;
             this.consumer = consumer;
             this.position = position;
-            this.priority = Math.max(0, Math.min(priority, PRIORITY_MAX));
+            this.priority = Math.clamp(priority, 0, PRIORITY_MAX);
         }
     }
 }

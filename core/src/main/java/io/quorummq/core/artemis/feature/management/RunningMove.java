@@ -192,7 +192,7 @@ final class RunningMove {
     }
 
     private MoveBatch batchOf(Iterator<MessageReference> messages, Predicate<MessageReference> isMeant) {
-        var atOnce = Math.max(1, Math.min(BATCH_MAX, request.perSecond() / BATCHES_PER_SECOND));
+        var atOnce = Math.clamp(request.perSecond() / BATCHES_PER_SECOND, 1, BATCH_MAX);
         var batch = new MoveBatch(request, operator, remote, Math.min(atOnce, remaining()));
         batch.fill(messages, isMeant);
         problem = batch.skipped() > 0 ? batch.problem() : problem;

@@ -90,8 +90,7 @@ final class OutboxRegistry implements ActiveMQServerResourcePlugin {
         for (var outbox : loaded) {
             outboxes.put(outbox.name().address(), outbox);
         }
-        lastLoadedId =
-                loaded.isEmpty() ? 0 : loaded.get(loaded.size() - 1).name().id();
+        lastLoadedId = loaded.isEmpty() ? 0 : loaded.getLast().name().id();
     }
 
     private Outbox open(OutboxName name, Queue queue) {

@@ -147,7 +147,7 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
 
     private boolean hasRoomInWindow(ServerConsumer consumer) {
         var free = memory.freeBytes();
-        var window = Math.max(STEP_BYTES, Math.min(WINDOW_BYTES_MAX, free / WINDOWS_IN_FREE_MEMORY));
+        var window = Math.clamp(free / WINDOWS_IN_FREE_MEMORY, STEP_BYTES, WINDOW_BYTES_MAX);
         return !isSocketFull && queuedBytes.get() < window && !amqp.isBehind(consumer);
     }
 

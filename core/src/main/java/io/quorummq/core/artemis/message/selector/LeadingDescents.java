@@ -35,7 +35,7 @@ record LeadingDescents(List<String> names, String rest) {
         for (var i = names.size() - 2; i >= 0; i--) {
             ancestors.add("ancestor::" + names.get(i) + "[1]");
         }
-        var last = names.get(names.size() - 1);
+        var last = names.getLast();
         return "/descendant::" + last + ancestors + "[not(ancestor::" + last + "[1]" + ancestors + ")]" + rest;
     }
 }

@@ -97,7 +97,7 @@ final class LikePattern {
         private final long lastBit;
 
         Run(int[] characters) {
-            blocks = new Block[(characters.length + Long.SIZE - 1) / Long.SIZE];
+            blocks = new Block[Math.ceilDiv(characters.length, Long.SIZE)];
             Arrays.setAll(
                     blocks,
                     i -> new Block(Arrays.copyOfRange(

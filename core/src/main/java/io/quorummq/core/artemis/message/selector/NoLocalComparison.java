@@ -51,7 +51,7 @@ final class NoLocalComparison {
     }
 
     private static BooleanExpression last(List<BooleanExpression> terms) {
-        return terms.get(terms.size() - 1);
+        return terms.getLast();
     }
 
     /** Does nothing for another comparison, or if this one is already corrected. */

@@ -51,7 +51,7 @@ final class CoordinatorLinkHandler implements ProtonDeliveryHandler {
 
     /** Returns the most recently declared transaction that has not been discharged. */
     Optional<ProtonTransactionImpl> latest() {
-        return undecided.isEmpty() ? Optional.empty() : Optional.of(undecided.get(undecided.size() - 1));
+        return undecided.isEmpty() ? Optional.empty() : Optional.of(undecided.getLast());
     }
 
     @Override

@@ -182,7 +182,7 @@ final class PublishEncoder {
         if (expiration != 0) {
             // The interval is unsigned.
             var seconds = Math.round((expiration - systemClock.millis()) / 1000.0);
-            var interval = (int) Math.min(Math.max(0, seconds), MQTTUtil.FOUR_BYTE_INT_MAX);
+            var interval = (int) Math.clamp(seconds, 0, MQTTUtil.FOUR_BYTE_INT_MAX);
             addInteger(MqttPropertyType.PUBLICATION_EXPIRY_INTERVAL, interval, properties);
         }
         return properties;

@@ -37,7 +37,7 @@ final class SharedPacketRecords {
 
     void deleteUnused(Transaction tx) throws Exception {
         while (!unused.isEmpty()) {
-            journal.delete(tx, unused.remove(unused.size() - 1).recordId);
+            journal.delete(tx, unused.removeLast().recordId);
         }
     }
 

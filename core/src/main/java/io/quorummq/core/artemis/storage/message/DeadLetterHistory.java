@@ -89,7 +89,7 @@ public final class DeadLetterHistory {
         var events = recorded(message);
         var last = events.isEmpty() || hasUnrecordedExpiry(events, message)
                 ? marked
-                : events.get(events.size() - 1).cause().sourceQueue();
+                : events.getLast().cause().sourceQueue();
         return last.equals(LineSanitizer.of(marked, TEXT_LENGTH_MAX)) ? marked : last;
     }
 

@@ -84,7 +84,7 @@ public final class MessageMetadataReader {
         }
         // MQTT has no priority, and Artemis leaves that of its messages at 0.
         if (message.getPriority() != 0 || message instanceof AMQPMessage || !MqttFields.isFromMqtt(message)) {
-            metadata.priority(Math.max(0, Math.min(message.getPriority(), MessageMetadata.PRIORITY_MAX)));
+            metadata.priority(Math.clamp(message.getPriority(), 0, MessageMetadata.PRIORITY_MAX));
         }
         if (omittedCount == 0 && metadata.build().isEmpty()) {
             return MessageMetadata.NONE;

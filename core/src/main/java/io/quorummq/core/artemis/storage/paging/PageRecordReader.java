@@ -127,7 +127,7 @@ public final class PageRecordReader implements AutoCloseable {
     /** Keeps the bytes that the old and the new window have in common, and reads the rest. */
     private void moveWindow(long from, long to) throws Exception {
         var start = from / BLOCK_BYTES * BLOCK_BYTES;
-        var end = Math.min(fileBytes, (to + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES);
+        var end = Math.min(fileBytes, Math.ceilDiv(to, BLOCK_BYTES) * BLOCK_BYTES);
         var kept = (int) Math.max(0, windowStart + window.limit() - start);
         var length = Math.toIntExact(end - start);
         var moved = window.capacity() >= length ? window : ByteBuffer.allocate(length);

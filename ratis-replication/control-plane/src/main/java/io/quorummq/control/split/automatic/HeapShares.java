@@ -63,6 +63,6 @@ record HeapShares(ClusterLoad cluster, LongFunction<ResourceLimits> limits) {
     private int evenShare(int newShards) {
         var placement = cluster.placement();
         var nodes = placement.nodes().size();
-        return ((placement.shards().size() + newShards) * Math.min(placement.copies(), nodes) + nodes - 1) / nodes;
+        return Math.ceilDiv((placement.shards().size() + newShards) * Math.min(placement.copies(), nodes), nodes);
     }
 }

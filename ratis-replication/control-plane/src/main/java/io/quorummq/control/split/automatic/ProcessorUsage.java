@@ -61,7 +61,7 @@ final class ProcessorUsage {
     }
 
     private static long percent(double share) {
-        return Math.max(0, Math.min(100, Math.round(100 * share)));
+        return Math.clamp(Math.round(100 * share), 0, 100);
     }
 
     private Reading read() {

@@ -98,9 +98,8 @@ final class RangeFinder {
         var blocks = new ArrayList<Block>();
         weights.forEach((name, weight) -> {
             var block = new Block(name, spans.getOrDefault(name, name), weight, pinned.contains(name));
-            if (!blocks.isEmpty()
-                    && name.compareTo(blocks.get(blocks.size() - 1).last()) <= 0) {
-                var open = blocks.remove(blocks.size() - 1);
+            if (!blocks.isEmpty() && name.compareTo(blocks.getLast().last()) <= 0) {
+                var open = blocks.removeLast();
                 block = new Block(
                         open.first(),
                         later(open.last(), block.last()),

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import javax.xml.XMLConstants;
@@ -25,8 +26,16 @@ import org.xml.sax.ext.DefaultHandler2;
  * given memory. Text stays in small adjacent nodes, which XPath treats as one.
  */
 final class LimitedXmlParser extends DefaultHandler2 {
-    private static final int ELEMENT_DEPTH_MAX = 500;
-    private static final int ENTITY_CHARACTERS_MAX = 1_000_000;
+    /** The JDK's defaults would reject ordinary documents, such as one with 100,000 escaped characters. Zero is no limit. */
+    private static final Map<String, Integer> LIMITS = Map.of(
+            "jdk.xml.maxElementDepth", 500,
+            "jdk.xml.elementAttributeLimit", 10_000,
+            "jdk.xml.entityExpansionLimit", 64_000,
+            "jdk.xml.totalEntitySizeLimit", 1_000_000,
+            "jdk.xml.maxGeneralEntitySizeLimit", 0,
+            "jdk.xml.maxParameterEntitySizeLimit", 1_000_000,
+            "jdk.xml.entityReplacementLimit", 3_000_000);
+
     private static final int ELEMENT_BYTES = 96;
     private static final int ATTRIBUTE_BYTES = 192;
     private static final int STRING_BYTES = 64;
@@ -78,8 +87,9 @@ final class LimitedXmlParser extends DefaultHandler2 {
     Document parse(Reader text) throws IOException, SAXException, ParserConfigurationException {
         // A parser that is reused would keep its largest buffers and all names.
         var parser = SAXParserFactory.newDefaultNSInstance().newSAXParser();
-        parser.setProperty("jdk.xml.maxElementDepth", String.valueOf(ELEMENT_DEPTH_MAX));
-        parser.setProperty("jdk.xml.totalEntitySizeLimit", String.valueOf(ENTITY_CHARACTERS_MAX));
+        for (var limit : LIMITS.entrySet()) {
+            parser.setProperty(limit.getKey(), limit.getValue().toString());
+        }
         parser.setProperty("http://xml.org/sax/properties/lexical-handler", this);
         parser.setProperty(XMLConstants.ACCESS_EXTERNAL_DTD, "");
         parser.getXMLReader().setFeature("http://xml.org/sax/features/namespace-prefixes", true);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.selector;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import javax.xml.xpath.XPathFactory;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -130,6 +132,17 @@ final class XPathSelectorTest {
 
         assertThat(matches("/r[contains(., 'key')]", body)).isFalse();
         assertThat(matches("/r[. = 'text']", body)).isTrue();
+    }
+
+    @Test
+    void bodyWithManyAttributesOrEntitiesIsEvaluated() throws Exception {
+        var attributes =
+                IntStream.range(0, 1_000).mapToObj(i -> " a" + i + "='1'").collect(joining());
+        var declared = "<!DOCTYPE r [<!ENTITY e '<a/><a/><a/>'>]><r>" + "&e;".repeat(50_000) + "</r>";
+
+        assertThat(matches("/r[@a999]", "<r" + attributes + "/>")).isTrue();
+        assertThat(matches("/r", "<r>" + "&lt;".repeat(200_000) + "</r>")).isTrue();
+        assertThat(matches("/r/a", declared)).isTrue();
     }
 
     @Test

@@ -18,6 +18,9 @@ final class LiveHeapSampler {
 
     private static final String G1_YOUNG_COLLECTOR = "G1 Young Generation";
 
+    /** These pauses leave all young garbage behind, and are not among the collections that free the old generation. */
+    private static final String G1_MARKING_PAUSES = "G1 Concurrent GC";
+
     /** After marking, G1 runs one young collection and then up to eight mixed ones. */
     private static final int G1_COLLECTIONS_AFTER_MARKING = 9;
 
@@ -26,6 +29,7 @@ final class LiveHeapSampler {
     private final List<GarbageCollectorMXBean> collectors =
             ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
                     .filter(collector -> !collector.getName().endsWith("Pauses")) // These report no heap usage.
+                    .filter(collector -> !collector.getName().equals(G1_MARKING_PAUSES))
                     .toList();
     private final List<String> heapPools = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)

@@ -35,6 +35,7 @@ final class ElementReader extends DefaultHandler2 {
     /** The schema needs about ten levels, and the code that reads the elements is recursive. */
     private static final String DEPTH_MAX = "100";
 
+    private static final String ENTITY_SIZE_MAX = "50000000";
     private static final String XINCLUDE = "http://www.w3.org/2001/XInclude";
     private static final int INCLUDES_MAX = 20;
 
@@ -102,6 +103,10 @@ final class ElementReader extends DefaultHandler2 {
             factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", !mayInclude);
             var reader = factory.newSAXParser().getXMLReader();
             reader.setProperty("jdk.xml.maxElementDepth", DEPTH_MAX);
+            // The JDK's defaults would limit the files that are included as entities to 100,000 characters and nodes.
+            reader.setProperty("jdk.xml.maxGeneralEntitySizeLimit", ENTITY_SIZE_MAX);
+            reader.setProperty("jdk.xml.totalEntitySizeLimit", ENTITY_SIZE_MAX);
+            reader.setProperty("jdk.xml.entityReplacementLimit", ENTITY_SIZE_MAX);
             reader.setContentHandler(this);
             reader.setEntityResolver(this);
             reader.setErrorHandler(this);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,6 +127,20 @@ final class ConfigurationCheckTest {
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageStartingWith(file + " line " + line(to) + ": ")
                 .hasMessageContaining(words);
+    }
+
+    @Test
+    void largeFileCanBeIncludedAsAnEntity() throws IOException {
+        var addresses = IntStream.range(0, 2_000)
+                .mapToObj(
+                        "<address name='orders-%d'><anycast><queue name='orders-%<d'/></anycast></address>"::formatted);
+        Files.write(home.resolve("addresses.xml"), addresses.toList());
+        change(
+                "<?xml version='1.0'?>",
+                "<?xml version='1.0'?><!DOCTYPE configuration [<!ENTITY more SYSTEM 'addresses.xml'>]>");
+        change("</addresses>", "&more;</addresses>");
+
+        assertThat(faults()).isEmpty();
     }
 
     @Test

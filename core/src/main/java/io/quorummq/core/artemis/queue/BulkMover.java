@@ -22,6 +22,7 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.apache.activemq.artemis.utils.collections.LinkedListIterator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ final class BulkMover {
     /** An operation ends after this many failures, because a paged message that stays is read into memory. */
     private static final int KEPT_MAX = 100;
 
-    private final DepartureSource queue;
+    private final EngineQueue queue;
     private final StorageManager storage;
     private final AtomicInteger running = new AtomicInteger();
 
@@ -46,7 +47,7 @@ final class BulkMover {
         PendingMove route(MessageReference ref, Transaction tx) throws Exception;
     }
 
-    BulkMover(DepartureSource queue, StorageManager storage) {
+    BulkMover(EngineQueue queue, StorageManager storage) {
         this.queue = queue;
         this.storage = storage;
     }
@@ -125,7 +126,7 @@ final class BulkMover {
     /** Finds a message in the same places, and leaves it there. */
     Optional<MessageReference> find(long id) throws Exception {
         queue.pollArrivals();
-        try (var all = queue.browserIterator()) {
+        try (LinkedListIterator<MessageReference> all = queue.browserIterator()) {
             while (all.hasNext()) {
                 var ref = all.next();
                 if (ref.getMessageID() == id) {

@@ -17,12 +17,12 @@ import org.slf4j.event.Level;
 final class ConsumerAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerAdmission.class);
 
-    private final DepartureSource queue;
+    private final EngineQueue queue;
 
     /** Guarded by the queue's monitor. */
     private boolean isDeleted;
 
-    ConsumerAdmission(DepartureSource queue) {
+    ConsumerAdmission(EngineQueue queue) {
         this.queue = queue;
     }
 

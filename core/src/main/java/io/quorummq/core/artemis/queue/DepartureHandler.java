@@ -57,7 +57,7 @@ final class DepartureHandler {
     /** An expired message that stays counts as in delivery for this time, or it would expire again without pause. */
     private static final Duration EXPIRY_RETRY_DELAY = Duration.ofSeconds(10);
 
-    private final DepartureSource queue;
+    private final EngineQueue queue;
     private final QueueRules rules;
     private final ActiveMQServer server;
     private final EngineContext context;
@@ -70,7 +70,7 @@ final class DepartureHandler {
 
     private boolean isRunningDeferred;
 
-    DepartureHandler(DepartureSource queue, QueueRules rules, ActiveMQServer server, EngineContext context) {
+    DepartureHandler(EngineQueue queue, QueueRules rules, ActiveMQServer server, EngineContext context) {
         this.queue = queue;
         this.rules = rules;
         this.server = server;

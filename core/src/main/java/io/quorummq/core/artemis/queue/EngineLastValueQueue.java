@@ -1,51 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
-import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
-import io.quorummq.core.artemis.queue.balance.BalancedQueue;
-import io.quorummq.core.artemis.queue.balance.MessageLedger;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
-import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
 import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
-import org.apache.activemq.artemis.core.server.ScheduledDeliveryHandler;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.collections.NodeStoreFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The last-value queue, with the operator's pause, a quarantine, safe moves and linear-time selectors. */
-final class EngineLastValueQueue extends ReplacingQueue
-        implements PausableQueue,
-                QuarantiningQueue,
-                DeliveryPermit.Source,
-                BalancedQueue,
-                ReadAheadOverhead,
-                DepartureSource {
-    private final Quarantine quarantine;
-    private final DepartureHandler departures;
-    private final ActiveMQServer server;
-    private final MessageLedger ledger;
-    private final SeenMessages seen;
-    private final ConsumerAdmission admission = new ConsumerAdmission(this);
-    private final boolean isPausedByEngine;
-    private volatile boolean isPausedByOperator;
-    private volatile boolean isClosed;
+/** The last-value queue, which leaves its delayed messages to Artemis' scheduler. */
+final class EngineLastValueQueue extends ReplacingQueue {
 
     EngineLastValueQueue(
             QueueConfiguration configuration,
@@ -54,28 +31,7 @@ final class EngineLastValueQueue extends ReplacingQueue
             ActiveMQServer server,
             GateQueueFactory factory,
             EngineContext context) {
-        super(configuration, filter, pages, server, factory, context.part(ReplacedPagedValues.class));
-        this.isPausedByEngine = context.pauses(configuration);
-        this.server = server;
-        this.departures = new DepartureHandler(this, context.rulesAt(getAddress()), server, context);
-        this.quarantine = new Quarantine(this, server, context);
-        this.ledger = new MessageLedger(this, context.drops());
-        this.seen = context.part(SeenEngine.class).add(this);
-    }
-
-    @Override
-    public Quarantine quarantine() {
-        return quarantine;
-    }
-
-    @Override
-    public MessageLedger ledger() {
-        return ledger;
-    }
-
-    @Override
-    public SeenMessages seen() {
-        return seen;
+        super(configuration, filter, pages, server, factory, context);
     }
 
     @Override
@@ -171,51 +127,12 @@ final class EngineLastValueQueue extends ReplacingQueue
     }
 
     @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-    public void cancel(MessageReference ref, long timeBase) throws Exception {
-        departures.cancel(ref, false);
-    }
-
-    @Override
-    public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
-            throws Exception {
-        return departures.checkRedelivery(ref, ignoreDelay);
-    }
-
-    @Override
-    public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
-        return departures.reject(ref);
-    }
-
-    @Override
-    public void expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
-        departures.expire(ref, consumer, delivering);
-    }
-
-    @Override
-    public void expireReferences(@Nullable Runnable done) {
-        departures.scanExpired(done);
-    }
-
-    @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-    public boolean expireReference(long id) throws Exception {
-        return departures.expire(Selection.of(id)) > 0;
-    }
-
-    @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-    public int expireReferences(@Nullable Filter filter) throws Exception {
-        return departures.expire(Selection.of(filter));
-    }
-
-    @Override
-    public boolean deleteIfCleared(MessageReference ref, boolean delivering) {
+    boolean deleteIfCleared(MessageReference ref, boolean delivering) {
         return false; // Clearing this queue leaves the messages in delivery alone.
     }
 
     @Override
-    public boolean scheduleRedelivery(MessageReference ref, long delayMillis) throws Exception {
+    boolean scheduleRedelivery(MessageReference ref, long delayMillis) throws Exception {
         var isInJournal = ref.isDurable() && isDurable() && !ref.isPaged();
         if (isInJournal) {
             server.getStorageManager().updateDeliveryCount(ref);
@@ -228,12 +145,6 @@ final class EngineLastValueQueue extends ReplacingQueue
             }
         }
         return true;
-    }
-
-    @Override
-    public void incDelivering(MessageReference ref) {
-        seen.delivering(ref);
-        super.incDelivering(ref);
     }
 
     @Override
@@ -266,27 +177,6 @@ final class EngineLastValueQueue extends ReplacingQueue
     @Override
     public boolean copyReference(long id, SimpleString target, Binding binding) throws Exception {
         return departures.copy(id, target, binding);
-    }
-
-    @Override
-    public ScheduledDeliveryHandler scheduler() {
-        return scheduledDeliveryHandler;
-    }
-
-    /** Only Artemis' operations can do this, so it runs one that stops before the first message. */
-    @Override
-    public void pollArrivals() throws Exception {
-        super.retryMessages(null, 0);
-    }
-
-    @Override
-    public void refRemoved(MessageReference ref) {
-        super.refRemoved(ref);
-    }
-
-    @Override
-    public boolean isClosed() {
-        return isClosed;
     }
 
     @Override
@@ -343,66 +233,9 @@ final class EngineLastValueQueue extends ReplacingQueue
         return quarantine.chargedToReadAhead();
     }
 
-    @Override
-    public void addConsumer(Consumer consumer) throws Exception {
-        FilterCorrector.applyToConsumer(consumer, this);
-        admission.admit(consumer, () -> super.addConsumer(consumer));
-        seen.consumerAdded(consumer);
-    }
-
-    @Override
-    public void setFilter(@Nullable Filter filter) {
-        FilterCorrector.applyToRoute(filter);
-        super.setFilter(filter);
-        // Artemis stores the configuration, and leaves the old filter in it.
-        queueConfiguration.setFilterString(filter == null ? null : filter.getFilterString());
-    }
-
-    @Override
-    public void setPausedByOperator(boolean isPaused) {
-        isPausedByOperator = isPaused;
-    }
-
-    @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-    public boolean isPaused() {
-        return isPausedByOperator || isPausedByEngine || departures.holdsDeliveries() || super.isPaused();
-    }
-
-    @Override
-    public boolean hasAutoDeleteSetting() {
-        return super.isAutoDelete();
-    }
-
     /** The message count of this queue leaves out the messages that are on their way out, and that may yet return. */
     @Override
     public boolean isAutoDelete() {
-        return !isPausedByOperator
-                && !isPausedByEngine
-                && (getConsumerCount() > 0 || getDeliveringCount() == 0)
-                && super.isAutoDelete();
-    }
-
-    /** Does nothing; see {@link GateQueue#deleteQueue()}. */
-    @Override
-    public void deleteQueue() {}
-
-    @Override
-    public void deleteQueue(boolean removeConsumers) throws Exception {
-        isClosed = true;
-        ledger.queueDeleted();
-        try {
-            super.deleteQueue(false);
-        } finally {
-            if (removeConsumers) {
-                admission.disconnectAll();
-            }
-        }
-    }
-
-    @Override
-    public void close() throws Exception {
-        admission.close();
-        super.close();
+        return (getConsumerCount() > 0 || getDeliveringCount() == 0) && super.isAutoDelete();
     }
 }

@@ -18,14 +18,14 @@ final class ExpiryScan implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryScan.class);
     private static final int PART_MESSAGES_MAX = 1000;
 
-    private final DepartureSource queue;
+    private final EngineQueue queue;
     private final ActiveMQServer server;
     private final Runnable done;
     private @Nullable LinkedListIterator<MessageReference> messages;
     private boolean wasEmpty = true;
     private boolean hasExpired;
 
-    ExpiryScan(DepartureSource queue, ActiveMQServer server, Runnable done) {
+    ExpiryScan(EngineQueue queue, ActiveMQServer server, Runnable done) {
         this.queue = queue;
         this.server = server;
         this.done = done;

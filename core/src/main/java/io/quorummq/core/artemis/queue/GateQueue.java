@@ -2,12 +2,8 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
-import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
-import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.unreadable.MessageProbe;
-import io.quorummq.core.artemis.queue.balance.BalancedQueue;
-import io.quorummq.core.artemis.queue.balance.MessageLedger;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterSource;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
@@ -24,7 +20,6 @@ import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
-import io.quorummq.core.artemis.storage.paging.ReadAheadOverhead;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueRecord;
@@ -35,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
@@ -56,17 +50,9 @@ import org.jspecify.annotations.Nullable;
  * scheduled delivery is never used, because it follows the wall clock and persists nothing for a paged message. Leased
  * messages do not count as in delivery for Artemis, so they do not stop it from reading pages.
  */
-public final class GateQueue extends ScheduledMessagesQueue
-        implements TraceableQueue,
-                DeadLetterSource,
-                ReadAheadOverhead,
-                QuarantiningQueue,
-                DeliveryPermit.Source,
-                BalancedQueue {
-    private final ActiveMQServer server;
+public final class GateQueue extends ScheduledMessagesQueue implements TraceableQueue, DeadLetterSource {
     private final VisibilityTable<MessageReference> table;
     private final GateQueueRegistry registry;
-    private final QueueRules rules;
     private final DueMessages due;
     private final VisibilityGate gate;
     private final LeaseManager leases;
@@ -77,17 +63,9 @@ public final class GateQueue extends ScheduledMessagesQueue
     private final LongPollConsumer receiver;
     private final QueueTrace trace;
     private final OrderedGroups groups;
-    private final Quarantine quarantine;
-    private final MessageLedger ledger;
-    private final SeenMessages seen;
-    private final ConsumerAdmission admission = new ConsumerAdmission(this);
-    private final DepartureHandler departures;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
     private final MessageTransit transit = new MessageTransit();
-    private final boolean isPausedByEngine;
-    private volatile boolean closed;
-    private volatile boolean isPausedByOperator;
 
     GateQueue(
             QueueConfiguration configuration,
@@ -97,14 +75,8 @@ public final class GateQueue extends ScheduledMessagesQueue
             GateQueueFactory factory,
             EngineContext context,
             XaBranchTracker branches) {
-        super(configuration, filter, pages, server, factory);
-        this.server = server;
-        this.isPausedByEngine = context.pauses(configuration);
-        this.quarantine = new Quarantine(this, server, context);
-        this.ledger = new MessageLedger(this, context.drops());
-        this.seen = context.part(SeenEngine.class).add(this);
+        super(configuration, filter, pages, server, factory, context);
         this.registry = context.queues();
-        this.rules = context.rulesAt(getAddress());
         this.trace = context.part(TraceEngine.class).traceOf(this, rules::isTraced);
         this.table = new VisibilityTable<>(rules.tenant().hidden());
         this.groups = new OrderedGroups(this, messageReferences, table);
@@ -118,7 +90,6 @@ public final class GateQueue extends ScheduledMessagesQueue
         this.leases = new LeaseManager(this, gate, context.leaseLimits(rules), server, context.random());
         this.hidden = new HiddenMessages(this, table, delays);
         this.purger = new QueuePurger(this, storage, delays, branches, context.unreadableItems());
-        this.departures = new DepartureHandler(this, rules, server, context);
         this.evictor = new MessageEvictor(this, rules, isPausedByEngine);
         this.redelivery = new RedeliveryScheduler(this, delays, server.getStorageManager(), context);
         this.receiver = new LongPollConsumer(this, server, new ConversionSizeLimit(context.budget()));
@@ -164,21 +135,6 @@ public final class GateQueue extends ScheduledMessagesQueue
     @Override
     public QueueTrace trace() {
         return trace;
-    }
-
-    @Override
-    public Quarantine quarantine() {
-        return quarantine;
-    }
-
-    @Override
-    public MessageLedger ledger() {
-        return ledger;
-    }
-
-    @Override
-    public SeenMessages seen() {
-        return seen;
     }
 
     public VisibilityGate gate() {
@@ -239,25 +195,10 @@ public final class GateQueue extends ScheduledMessagesQueue
 
     @Override
     public void addConsumer(Consumer consumer) throws Exception {
-        FilterCorrector.applyToConsumer(consumer, this);
-        admission.admit(consumer, () -> super.addConsumer(consumer));
-        seen.consumerAdded(consumer);
+        super.addConsumer(consumer);
         if (groups.isImplicit() && !(consumer instanceof LongPollConsumer)) {
             receiver.groupOrder().watch();
         }
-    }
-
-    @Override
-    public void setFilter(@Nullable Filter filter) {
-        FilterCorrector.applyToRoute(filter);
-        super.setFilter(filter);
-        // Artemis stores the configuration, and leaves the old filter in it.
-        queueConfiguration.setFilterString(filter == null ? null : filter.getFilterString());
-    }
-
-    @Override
-    public void setPausedByOperator(boolean isPaused) {
-        isPausedByOperator = isPaused;
     }
 
     /**
@@ -277,16 +218,7 @@ public final class GateQueue extends ScheduledMessagesQueue
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean isPaused() {
-        return isPausedByOperator
-                || isPausedByEngine
-                || runningRewinds.get() > 0
-                || departures.holdsDeliveries()
-                || super.isPaused();
-    }
-
-    @Override
-    public boolean isAutoDelete() {
-        return !isPausedByOperator && !isPausedByEngine && super.isAutoDelete();
+        return runningRewinds.get() > 0 || super.isPaused();
     }
 
     @Override
@@ -390,51 +322,12 @@ public final class GateQueue extends ScheduledMessagesQueue
     }
 
     @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-    public void cancel(MessageReference ref, long timeBase) throws Exception {
-        departures.cancel(ref, false);
-    }
-
-    @Override
-    public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
-            throws Exception {
-        return departures.checkRedelivery(ref, ignoreDelay);
-    }
-
-    @Override
-    public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
-        return departures.reject(ref);
-    }
-
-    @Override
-    public void expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
-        departures.expire(ref, consumer, delivering);
-    }
-
-    @Override
-    public void expireReferences(@Nullable Runnable done) {
-        departures.scanExpired(done);
-    }
-
-    @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-    public boolean expireReference(long id) throws Exception {
-        return departures.expire(Selection.of(id)) > 0;
-    }
-
-    @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-    public int expireReferences(@Nullable Filter filter) throws Exception {
-        return departures.expire(Selection.of(filter));
-    }
-
-    @Override
-    public boolean deleteIfCleared(MessageReference ref, boolean delivering) {
+    boolean deleteIfCleared(MessageReference ref, boolean delivering) {
         return purger.deleteIfCleared(ref, delivering);
     }
 
     @Override
-    public boolean scheduleRedelivery(MessageReference ref, long delayMillis) throws Exception {
+    boolean scheduleRedelivery(MessageReference ref, long delayMillis) throws Exception {
         return redelivery.schedule(ref, delayMillis);
     }
 
@@ -532,17 +425,6 @@ public final class GateQueue extends ScheduledMessagesQueue
     }
 
     @Override
-    public void incDelivering(MessageReference ref) {
-        seen.delivering(ref);
-        super.incDelivering(ref);
-    }
-
-    @Override
-    DepartureHandler departures() {
-        return departures;
-    }
-
-    @Override
     public void countDeadLetter() {
         evictor.countDeadLetter();
     }
@@ -625,37 +507,9 @@ public final class GateQueue extends ScheduledMessagesQueue
         return delivering - purger.heldCount(delivering);
     }
 
-    /**
-     * Returns whether the queue is being deleted. Such a queue accepts no more messages, because its deletion might
-     * otherwise never catch up with its producers.
-     */
     @Override
-    public boolean isClosed() {
-        return closed;
-    }
-
-    /** Does nothing. Only Artemis' MQTT protocol calls it, on any queue for which it fails to create a consumer. */
-    @Override
-    public void deleteQueue() {}
-
-    @Override
-    public void deleteQueue(boolean removeConsumers) throws Exception {
-        closed = true;
-        ledger.queueDeleted();
+    void beforeDeletion() throws Exception {
         receiver.close();
         purger.deleteWatermark();
-        try {
-            super.deleteQueue(false);
-        } finally {
-            if (removeConsumers) {
-                admission.disconnectAll();
-            }
-        }
-    }
-
-    @Override
-    public void close() throws Exception {
-        admission.close();
-        super.close();
     }
 }

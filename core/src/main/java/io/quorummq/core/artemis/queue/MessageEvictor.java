@@ -121,7 +121,7 @@ public final class MessageEvictor {
         try {
             return queue.purger().deleteIfCleared(ref, false)
                     || queue.purger().deleteIfRemovedAtSource(ref)
-                    || (!isPaused && queue.departures().evict(ref));
+                    || (!isPaused && queue.departures.evict(ref));
         } catch (Throwable e) {
             LOG.error(
                     "Queue {}: failed to remove message {}. It stays in the queue.",

@@ -76,7 +76,7 @@ public final class QueueLeaseControl implements LeaseControl {
         var delays = context.part(DelayEngine.class);
         var mayLeave = inMemory.isPresent()
                 && (!delays.isNear(due)
-                        || queue.departures().targetAfterLease(inMemory.get()).isPresent());
+                        || queue.departures.targetAfterLease(inMemory.get()).isPresent());
         if (mayLeave && tryRemove(handle, now, ref -> evictOrPostpone(ref, delay))) {
             return true;
         }
@@ -99,7 +99,7 @@ public final class QueueLeaseControl implements LeaseControl {
                 return invalid(operation);
             }
             Step<MessageReference> rejection = ref -> queue.trace().onBehalfOf(client, () -> {
-                queue.departures().rejectLeased(ref, reason);
+                queue.departures.rejectLeased(ref, reason);
                 return true;
             });
             // Claim first: an unread message can be read at any moment, but a message in memory stays there.

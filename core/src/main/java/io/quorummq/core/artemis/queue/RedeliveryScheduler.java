@@ -25,7 +25,7 @@ public final class RedeliveryScheduler {
         this.context = context;
     }
 
-    /** Implements {@link DepartureSource#scheduleRedelivery}, even for a paged message. */
+    /** Implements {@link EngineQueue#scheduleRedelivery}, even for a paged message. */
     boolean schedule(MessageReference ref, long delayMillis) throws Exception {
         if (delayMillis > 0) {
             if (tryPostpone(ref, delayMillis)) {

@@ -20,7 +20,6 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
-import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * A queue in which a message replaces the earlier one with the same key. It takes the place of Artemis' last-value queue,
  * which fails at a key that is binary, or that is not a string in an AMQP message.
  */
-public abstract class ReplacingQueue extends QueueImpl {
+public abstract class ReplacingQueue extends EngineQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacingQueue.class);
 
     /** Artemis can only search all scheduled messages, so one search serves the replacements of this period. */
@@ -44,7 +43,6 @@ public abstract class ReplacingQueue extends QueueImpl {
 
     private final LastValueOrder order = new LastValueOrder(this::keyOf);
     private final AtomicBoolean isSweepPending = new AtomicBoolean();
-    private final ActiveMQServer server;
     private final ReplacedPagedValues replaced;
 
     ReplacingQueue(
@@ -53,21 +51,9 @@ public abstract class ReplacingQueue extends QueueImpl {
             @Nullable PageSubscription pages,
             ActiveMQServer server,
             GateQueueFactory factory,
-            ReplacedPagedValues replaced) {
-        super(
-                configuration,
-                filter,
-                pages == null ? null : pages.getPagingStore(),
-                pages,
-                server.getScheduledPool(),
-                server.getPostOffice(),
-                server.getStorageManager(),
-                server.getAddressSettingsRepository(),
-                server.getExecutorFactory().getExecutor(),
-                server,
-                factory);
-        this.server = server;
-        this.replaced = replaced;
+            EngineContext context) {
+        super(configuration, filter, pages, server, factory, context);
+        this.replaced = context.part(ReplacedPagedValues.class);
     }
 
     /** Returns the keys of the unacknowledged messages in memory. A key that has a text form is a {@link SimpleString}. */

@@ -21,8 +21,6 @@ import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
-import org.apache.activemq.artemis.core.server.ScheduledDeliveryHandler;
-import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,10 +29,9 @@ import org.slf4j.LoggerFactory;
  * Implements Artemis' management of scheduled messages for a {@link GateQueue}, whose delayed messages are in its gate or in
  * delay buckets instead of Artemis' scheduler.
  */
-abstract class ScheduledMessagesQueue extends QueueImpl implements PausableQueue, DepartureSource {
+abstract class ScheduledMessagesQueue extends EngineQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledMessagesQueue.class);
 
-    private final ActiveMQServer server;
     private volatile boolean wasSparedAtStart;
 
     /** Created on first use, because few queues need it. */
@@ -45,32 +42,14 @@ abstract class ScheduledMessagesQueue extends QueueImpl implements PausableQueue
             @Nullable Filter filter,
             @Nullable PageSubscription pages,
             ActiveMQServer server,
-            GateQueueFactory factory) {
-        super(
-                configuration,
-                filter,
-                pages == null ? null : pages.getPagingStore(),
-                pages,
-                server.getScheduledPool(),
-                server.getPostOffice(),
-                server.getStorageManager(),
-                server.getAddressSettingsRepository(),
-                server.getExecutorFactory().getExecutor(),
-                server,
-                factory);
-        this.server = server;
+            GateQueueFactory factory,
+            EngineContext context) {
+        super(configuration, filter, pages, server, factory, context);
     }
 
     abstract HiddenMessages hidden();
 
     abstract DueMessages due();
-
-    abstract DepartureHandler departures();
-
-    @Override
-    public boolean hasAutoDeleteSetting() {
-        return super.isAutoDelete();
-    }
 
     /** Artemis deletes empty queues when it starts, which is before their messages in buckets are counted. */
     @Override
@@ -180,50 +159,34 @@ abstract class ScheduledMessagesQueue extends QueueImpl implements PausableQueue
 
     @Override
     public boolean sendMessageToDeadLetterAddress(long id) throws Exception {
-        return rejectIfDelayed(id, departures().deadLetter(Selection.of(id)) > 0);
+        return rejectIfDelayed(id, departures.deadLetter(Selection.of(id)) > 0);
     }
 
     @Override
     public int sendMessagesToDeadLetterAddress(@Nullable Filter filter) throws Exception {
-        return warnOfDelayed(departures().deadLetter(Selection.of(filter)));
+        return warnOfDelayed(departures.deadLetter(Selection.of(filter)));
     }
 
     @Override
     public boolean moveReference(long id, SimpleString target, Binding binding, boolean unique) throws Exception {
-        return rejectIfDelayed(id, departures().moveOne(id, target, binding, unique));
+        return rejectIfDelayed(id, departures.moveOne(id, target, binding, unique));
     }
 
     @Override
     public int moveReferences(
             int batch, @Nullable Filter filter, SimpleString target, boolean unique, int count, Binding binding)
             throws Exception {
-        return warnOfDelayed(departures().move(Selection.of(filter, count), target, binding, unique));
+        return warnOfDelayed(departures.move(Selection.of(filter, count), target, binding, unique));
     }
 
     @Override
     public int retryMessages(@Nullable Filter filter, @Nullable Integer count) throws Exception {
-        return warnOfDelayed(departures().retry(Selection.of(filter, count)));
+        return warnOfDelayed(departures.retry(Selection.of(filter, count)));
     }
 
     @Override
     public boolean copyReference(long id, SimpleString target, Binding binding) throws Exception {
-        return rejectIfDelayed(id, departures().copy(id, target, binding));
-    }
-
-    @Override
-    public ScheduledDeliveryHandler scheduler() {
-        return scheduledDeliveryHandler;
-    }
-
-    /** Only Artemis' operations can do this, so it runs one that stops before the first message. */
-    @Override
-    public void pollArrivals() throws Exception {
-        super.retryMessages(null, 0);
-    }
-
-    @Override
-    public void refRemoved(MessageReference ref) {
-        super.refRemoved(ref);
+        return rejectIfDelayed(id, departures.copy(id, target, binding));
     }
 
     @Override

@@ -295,7 +295,7 @@ final class QuarantineTest {
             }
             engine.restart(() -> editFiles(true));
             queue = engine.server().locateQueue("prices");
-            assertThat(((QuarantiningQueue) queue).quarantine().count()).isZero();
+            assertThat(((EngineQueue) queue).quarantine().count()).isZero();
 
             assertThat(queue.deleteAllReferences()).isEqualTo(5);
 

@@ -6,8 +6,8 @@ import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.KeyValueRecords;
 import io.quorummq.core.artemis.extension.KeyValueRecords.Label;
 import io.quorummq.core.artemis.extension.UnreadableItems;
+import io.quorummq.core.artemis.queue.EngineQueue;
 import io.quorummq.core.artemis.queue.GateQueue;
-import io.quorummq.core.artemis.queue.PausableQueue;
 import io.quorummq.core.queue.QueueAttribute;
 import java.time.Duration;
 import java.util.Map;
@@ -53,7 +53,7 @@ public final class DeliverySettings implements EnginePart, ActiveMQServerQueuePl
         timeoutSeconds.load(id -> new Label(nameOf(id), "ack-timeout"));
         pauses.values.forEach((id, isPaused) -> {
             var binding = isPaused != 0 ? server.getPostOffice().findLocalBinding(id) : null;
-            if (binding != null && binding.getQueue() instanceof PausableQueue pausable) {
+            if (binding != null && binding.getQueue() instanceof EngineQueue pausable) {
                 pausable.setPausedByOperator(true);
             }
         });
@@ -72,7 +72,7 @@ public final class DeliverySettings implements EnginePart, ActiveMQServerQueuePl
      */
     public void setPaused(Queue queue, String name, boolean isPaused) throws Exception {
         store(pauses, queue, name, isPaused ? 1 : 0);
-        ((PausableQueue) queue).setPausedByOperator(isPaused);
+        ((EngineQueue) queue).setPausedByOperator(isPaused);
         if (!isPaused) {
             queue.resume();
             queue.forceDelivery(); // A paused queue reads no pages.

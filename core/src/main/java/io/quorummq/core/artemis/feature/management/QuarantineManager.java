@@ -4,8 +4,8 @@ package io.quorummq.core.artemis.feature.management;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.message.unreadable.MessageExport;
+import io.quorummq.core.artemis.queue.EngineQueue;
 import io.quorummq.core.artemis.queue.Quarantine;
-import io.quorummq.core.artemis.queue.QuarantiningQueue;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.management.QuarantineManagement;
 import io.quorummq.core.thread.FutureExecutor;
@@ -106,8 +106,8 @@ record QuarantineManager(OperatorAccess operator, String name, FutureExecutor co
                 // The broker's other internal queues can hold data of any tenant.
                 .or(() -> Optional.ofNullable(operator.server().locateQueue(name))
                         .filter(found -> found.isInternalQueue() && operator.managesAllTenants()))
-                .filter(QuarantiningQueue.class::isInstance)
-                .map(QuarantiningQueue.class::cast)
+                .filter(EngineQueue.class::isInstance)
+                .map(EngineQueue.class::cast)
                 .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("queueName", name));
         operator.requireOnQueue("queueName", name, permission, queue);
         return queue.quarantine();

@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.queue.send;
 
 import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.queue.EngineQueue;
 import io.quorummq.core.artemis.queue.GateQueue;
-import io.quorummq.core.artemis.queue.PausableQueue;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.storage.commit.AfterCommit;
 import java.util.Collections;
@@ -119,7 +119,7 @@ public final class AutoDeleteGuard implements SendStep {
 
     /** A transaction can outlast whatever suspends the automatic deletion now, so only the settings count. */
     private static boolean isDeletedIfEmpty(Queue queue) {
-        return (queue instanceof PausableQueue pausable ? pausable.hasAutoDeleteSetting() : queue.isAutoDelete())
+        return (queue instanceof EngineQueue pausable ? pausable.hasAutoDeleteSetting() : queue.isAutoDelete())
                 && queue.getAutoDeleteMessageCount() == 0;
     }
 

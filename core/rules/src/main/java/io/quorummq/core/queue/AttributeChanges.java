@@ -130,12 +130,10 @@ public final class AttributeChanges {
     public QueueAttributes applyTo(QueueAttributes before, Limits limits) {
         var after = before;
         for (var change : values.entrySet()) {
-            after = change.getKey().applyTo(after, change.getValue());
+            after = after.with(change.getKey(), change.getValue());
         }
-        if (deadLetterPolicy != null) {
+        if (deadLetterPolicy != null || endsDeadLettering) {
             after = after.withDeadLetterPolicy(deadLetterPolicy);
-        } else if (endsDeadLettering) {
-            after = after.withoutDeadLetterPolicy();
         }
         if (values.containsKey(QueueAttribute.MAX_MESSAGE_BYTES)
                 && QueueAttribute.MAX_MESSAGE_BYTES.isEnforced(after)

@@ -98,8 +98,10 @@ public final class CmqQueue {
         return qualified().isEmpty()
                 ? this
                 : viewWith(
-                        QueueAttribute.ACK_TIMEOUT.applyTo(
-                                queue.attributes(), broker.ackTimeout(queue).toSeconds()),
+                        queue.attributes()
+                                .with(
+                                        QueueAttribute.ACK_TIMEOUT,
+                                        broker.ackTimeout(queue).toSeconds()),
                         queue.governed());
     }
 
@@ -141,7 +143,7 @@ public final class CmqQueue {
             if (now.attributes().deadLetterPolicy().isEmpty()) {
                 throw CmqError.DEAD_LETTER_QUEUE_NOT_FOUND.because("queueName", now.name());
             }
-            return update(now, now.attributes().withoutDeadLetterPolicy());
+            return update(now, now.attributes().withDeadLetterPolicy(null));
         });
     }
 

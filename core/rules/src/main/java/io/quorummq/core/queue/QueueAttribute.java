@@ -1,95 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
-import java.time.Duration;
-
 /**
  * The numeric attributes of a queue, each with its CMQ name, its CMQ range and its mapping to {@link QueueAttributes}.
  */
 public enum QueueAttribute {
-    MAX_MESSAGES("maxMsgHeapNum", 1_000_000, 1_000_000_000) {
-        @Override
-        public long of(QueueAttributes queue) {
-            return queue.maxMessages();
-        }
-
-        @Override
-        QueueAttributes applyTo(QueueAttributes queue, long value) {
-            return queue.withMaxMessages(value);
-        }
-    },
-    POLLING_WAIT("pollingWaitSeconds", 0, 30) {
-        @Override
-        public long of(QueueAttributes queue) {
-            return queue.pollingWait().toSeconds();
-        }
-
-        @Override
-        QueueAttributes applyTo(QueueAttributes queue, long value) {
-            return queue.withPollingWait(Duration.ofSeconds(value));
-        }
-    },
-    VISIBILITY_TIMEOUT("visibilityTimeout", 1, 43_200) {
-        @Override
-        public long of(QueueAttributes queue) {
-            return queue.visibilityTimeout().toSeconds();
-        }
-
-        @Override
-        QueueAttributes applyTo(QueueAttributes queue, long value) {
-            return queue.withVisibilityTimeout(Duration.ofSeconds(value));
-        }
-    },
+    MAX_MESSAGES("maxMsgHeapNum", 1_000_000, 1_000_000_000),
+    POLLING_WAIT("pollingWaitSeconds", 0, 30),
+    VISIBILITY_TIMEOUT("visibilityTimeout", 1, 43_200),
     /**
      * The maximum message size. Its upper limit is the lower of CMQ's limit and the configured
      * {@code Limits.messageBytes}.
      */
-    MAX_MESSAGE_BYTES("maxMsgSize", 1024, 1_048_576) {
-        @Override
-        public long of(QueueAttributes queue) {
-            return queue.maxMessageBytes();
-        }
-
-        @Override
-        QueueAttributes applyTo(QueueAttributes queue, long value) {
-            return queue.withMaxMessageBytes((int) value);
-        }
-    },
-    RETENTION("msgRetentionSeconds", 30, 1_296_000) {
-        @Override
-        public long of(QueueAttributes queue) {
-            return queue.retention().toSeconds();
-        }
-
-        @Override
-        QueueAttributes applyTo(QueueAttributes queue, long value) {
-            return queue.withRetention(Duration.ofSeconds(value));
-        }
-    },
+    MAX_MESSAGE_BYTES("maxMsgSize", 1024, 1_048_576),
+    RETENTION("msgRetentionSeconds", 30, 1_296_000),
     /** The rewind time. It must not exceed the queue's retention, which is reported with a separate error. */
-    REWIND("rewindSeconds", 0, Integer.MAX_VALUE) {
-        @Override
-        public long of(QueueAttributes queue) {
-            return queue.rewind().toSeconds();
-        }
-
-        @Override
-        QueueAttributes applyTo(QueueAttributes queue, long value) {
-            return queue.withRewind(Duration.ofSeconds(value));
-        }
-    },
+    REWIND("rewindSeconds", 0, Integer.MAX_VALUE),
     /** Enables message tracing if the value is 1. */
-    TRACE("trace", 0, 1) {
-        @Override
-        public long of(QueueAttributes queue) {
-            return queue.trace() ? 1 : 0;
-        }
-
-        @Override
-        QueueAttributes applyTo(QueueAttributes queue, long value) {
-            return queue.withTrace(value == 1);
-        }
-    },
+    TRACE("trace", 0, 1),
     MAX_REQUESTS("maxQps", 1, 1_000_000_000, QueueAttributes.NO_LIMIT),
     MAX_BYTES("maxBps", 1, 2_000_000_000, QueueAttributes.NO_LIMIT),
     /** Allows half messages if the value is 1. */
@@ -136,8 +64,19 @@ public enum QueueAttribute {
 
     /** Returns the value of this attribute in CMQ's unit. */
     public long of(QueueAttributes queue) {
-        var set = queue.optional().get(this);
-        return set == null ? usual : set;
+        return switch (this) {
+            case MAX_MESSAGES -> queue.maxMessages();
+            case POLLING_WAIT -> queue.pollingWait().toSeconds();
+            case VISIBILITY_TIMEOUT -> queue.visibilityTimeout().toSeconds();
+            case MAX_MESSAGE_BYTES -> queue.maxMessageBytes();
+            case RETENTION -> queue.retention().toSeconds();
+            case REWIND -> queue.rewind().toSeconds();
+            case TRACE -> queue.trace() ? 1 : 0;
+            default -> {
+                var set = queue.optional().get(this);
+                yield set == null ? usual : set;
+            }
+        };
     }
 
     /** Returns whether the attribute is stored and reported only if it has been set. */
@@ -158,9 +97,5 @@ public enum QueueAttribute {
     /** Returns the attribute's value when it has not been set. */
     long unset() {
         return of(QueueAttributes.UNSET);
-    }
-
-    QueueAttributes applyTo(QueueAttributes queue, long value) {
-        return queue.withOptional(this, value);
     }
 }

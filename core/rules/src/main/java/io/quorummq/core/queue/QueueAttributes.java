@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable attributes of a CMQ queue (section "attributes" of the CMQ queue API). Ranges are checked by
@@ -44,7 +45,9 @@ public record QueueAttributes(
             Limits.QueueDefaults.CMQ.messageBytes(),
             Duration.ofSeconds(Limits.QueueDefaults.CMQ.retentionSeconds()),
             Duration.ZERO,
-            Optional.empty());
+            Optional.empty(),
+            false,
+            Map.of());
 
     /** The attributes of a queue for which nothing was set: no limits, and CMQ's defaults where a value is required. */
     public static final QueueAttributes UNSET = new QueueAttributes(
@@ -54,38 +57,19 @@ public record QueueAttributes(
             NO_LIMIT,
             Duration.ofSeconds(NO_LIMIT),
             DEFAULT.rewind(),
-            Optional.empty());
+            Optional.empty(),
+            false,
+            Map.of());
 
     public QueueAttributes {
         optional = Map.copyOf(optional);
     }
 
-    /** Creates attributes with tracing disabled. */
-    public QueueAttributes(
-            long maxMessages,
-            Duration pollingWait,
-            Duration visibilityTimeout,
-            int maxMessageBytes,
-            Duration retention,
-            Duration rewind,
-            Optional<DeadLetterPolicy> deadLetterPolicy) {
-        this(
-                maxMessages,
-                pollingWait,
-                visibilityTimeout,
-                maxMessageBytes,
-                retention,
-                rewind,
-                deadLetterPolicy,
-                false,
-                Map.of());
-    }
-
     /** Returns the attributes that CreateQueue uses when the caller specifies none. */
     public static QueueAttributes defaults(Limits limits) {
         var defaults = limits.queueDefaults();
-        return DEFAULT.withRetention(Duration.ofSeconds(defaults.retentionSeconds()))
-                .withMaxMessageBytes(defaults.messageBytes());
+        return DEFAULT.with(QueueAttribute.RETENTION, defaults.retentionSeconds())
+                .with(QueueAttribute.MAX_MESSAGE_BYTES, defaults.messageBytes());
     }
 
     /** Returns the age at which a message is deleted, or zero if there is none or a policy dead-letters it before. */
@@ -107,93 +91,27 @@ public record QueueAttributes(
         return Optional.of(byAge.filter(age -> age.compareTo(retention) < 0).orElse(retention));
     }
 
-    QueueAttributes withMaxMessages(long value) {
-        return new QueueAttributes(
-                value,
-                pollingWait,
-                visibilityTimeout,
-                maxMessageBytes,
-                retention,
-                rewind,
-                deadLetterPolicy,
-                trace,
-                optional);
-    }
-
-    QueueAttributes withPollingWait(Duration value) {
-        return new QueueAttributes(
-                maxMessages,
-                value,
-                visibilityTimeout,
-                maxMessageBytes,
-                retention,
-                rewind,
-                deadLetterPolicy,
-                trace,
-                optional);
-    }
-
-    QueueAttributes withVisibilityTimeout(Duration value) {
-        return new QueueAttributes(
-                maxMessages, pollingWait, value, maxMessageBytes, retention, rewind, deadLetterPolicy, trace, optional);
-    }
-
-    QueueAttributes withMaxMessageBytes(int value) {
-        return new QueueAttributes(
-                maxMessages,
-                pollingWait,
-                visibilityTimeout,
-                value,
-                retention,
-                rewind,
-                deadLetterPolicy,
-                trace,
-                optional);
-    }
-
-    QueueAttributes withRetention(Duration value) {
-        return new QueueAttributes(
-                maxMessages,
-                pollingWait,
-                visibilityTimeout,
-                maxMessageBytes,
-                value,
-                rewind,
-                deadLetterPolicy,
-                trace,
-                optional);
-    }
-
-    public QueueAttributes withRewind(Duration value) {
-        return new QueueAttributes(
-                maxMessages,
-                pollingWait,
-                visibilityTimeout,
-                maxMessageBytes,
-                retention,
-                value,
-                deadLetterPolicy,
-                trace,
-                optional);
-    }
-
-    QueueAttributes withOptional(QueueAttribute attribute, long value) {
+    /** Returns a copy in which one attribute has the given value, in CMQ's unit. */
+    public QueueAttributes with(QueueAttribute changed, long value) {
         var set = new HashMap<>(optional);
-        set.put(attribute, value);
-        set.remove(attribute, attribute.unset());
+        if (changed.isOptional()) {
+            set.put(changed, value);
+            set.remove(changed, changed.unset());
+        }
         return new QueueAttributes(
-                maxMessages,
-                pollingWait,
-                visibilityTimeout,
-                maxMessageBytes,
-                retention,
-                rewind,
+                changed == QueueAttribute.MAX_MESSAGES ? value : maxMessages,
+                changed == QueueAttribute.POLLING_WAIT ? Duration.ofSeconds(value) : pollingWait,
+                changed == QueueAttribute.VISIBILITY_TIMEOUT ? Duration.ofSeconds(value) : visibilityTimeout,
+                changed == QueueAttribute.MAX_MESSAGE_BYTES ? (int) value : maxMessageBytes,
+                changed == QueueAttribute.RETENTION ? Duration.ofSeconds(value) : retention,
+                changed == QueueAttribute.REWIND ? Duration.ofSeconds(value) : rewind,
                 deadLetterPolicy,
-                trace,
+                changed == QueueAttribute.TRACE ? value == 1 : trace,
                 set);
     }
 
-    QueueAttributes withTrace(boolean value) {
+    /** Returns a copy with the given dead-letter policy, or without one if it is null. */
+    public QueueAttributes withDeadLetterPolicy(@Nullable DeadLetterPolicy policy) {
         return new QueueAttributes(
                 maxMessages,
                 pollingWait,
@@ -201,35 +119,7 @@ public record QueueAttributes(
                 maxMessageBytes,
                 retention,
                 rewind,
-                deadLetterPolicy,
-                value,
-                optional);
-    }
-
-    /** Returns a copy with the given dead-letter policy. */
-    public QueueAttributes withDeadLetterPolicy(DeadLetterPolicy policy) {
-        return new QueueAttributes(
-                maxMessages,
-                pollingWait,
-                visibilityTimeout,
-                maxMessageBytes,
-                retention,
-                rewind,
-                Optional.of(policy),
-                trace,
-                optional);
-    }
-
-    /** Returns a copy without a dead-letter policy. */
-    public QueueAttributes withoutDeadLetterPolicy() {
-        return new QueueAttributes(
-                maxMessages,
-                pollingWait,
-                visibilityTimeout,
-                maxMessageBytes,
-                retention,
-                rewind,
-                Optional.empty(),
+                Optional.ofNullable(policy),
                 trace,
                 optional);
     }

@@ -43,7 +43,7 @@ final class AttributeChangesTest {
                 .with(QueueAttribute.VISIBILITY_TIMEOUT, 5)
                 .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT);
 
-        assertThat(changed).isEqualTo(QueueAttributes.DEFAULT.withVisibilityTimeout(Duration.ofSeconds(5)));
+        assertThat(changed).isEqualTo(QueueAttributes.DEFAULT.with(QueueAttribute.VISIBILITY_TIMEOUT, 5));
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.engine;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttributes;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,9 @@ public final class TestQueueAttributes {
                 2 << 20,
                 STANDARD.retention(),
                 time,
-                Optional.empty());
+                Optional.empty(),
+                false,
+                Map.of());
     }
 
     public static QueueAttributes visibility(int seconds) {
@@ -69,6 +72,8 @@ public final class TestQueueAttributes {
                 maxMessageBytes,
                 retention,
                 STANDARD.rewind(),
-                Optional.ofNullable(policy));
+                Optional.ofNullable(policy),
+                false,
+                Map.of());
     }
 }

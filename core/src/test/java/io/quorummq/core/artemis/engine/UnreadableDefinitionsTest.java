@@ -15,6 +15,7 @@ import io.quorummq.core.artemis.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.tenant.TenantRecords;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -23,7 +24,6 @@ import io.quorummq.core.thread.Threads;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -207,7 +207,7 @@ final class UnreadableDefinitionsTest {
 
     @Test
     void queueWithUnreadableAttributesIsPausedAndKeepsItsMessagesForReplay() throws Exception {
-        var attributes = QueueAttributes.DEFAULT.withRewind(Duration.ofHours(1));
+        var attributes = QueueAttributes.DEFAULT.with(QueueAttribute.REWIND, 3600);
         var before = Instant.now().minusSeconds(1);
         engine.create(attributes);
         engine.create("idle", QueueAttributes.DEFAULT);

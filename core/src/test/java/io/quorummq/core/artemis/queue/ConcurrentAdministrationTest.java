@@ -13,6 +13,7 @@ import io.quorummq.core.management.MessageSelection;
 import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.DeadLetterPolicy;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.testing.DeadlockCheck;
 import io.quorummq.testing.TestSeed;
@@ -281,7 +282,7 @@ final class ConcurrentAdministrationTest {
         if (!isLastValue(queue)) {
             var attributes = QueueAttributes.DEFAULT
                     .withDeadLetterPolicy(new DeadLetterPolicy.ByReceiveCount(new QueueName("DLQ"), 1))
-                    .withRewind(queue.equals("paged") ? Duration.ofHours(1) : Duration.ZERO);
+                    .with(QueueAttribute.REWIND, queue.equals("paged") ? 3600 : 0);
             now(engine.broker()
                     .update(engine.find(queue), GroupedQueue.ordered(attributes, numbers.incrementAndGet() % 2 == 0)));
         }

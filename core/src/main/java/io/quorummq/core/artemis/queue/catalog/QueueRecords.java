@@ -40,7 +40,7 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
 
     /** Stands in for unreadable attributes. It deletes nothing that they might keep, including messages for replay. */
     private static final QueueAttributes KEEP_ALL =
-            QueueAttributes.UNSET.withRewind(Duration.ofSeconds(QueueAttribute.RETENTION.max()));
+            QueueAttributes.UNSET.with(QueueAttribute.REWIND, QueueAttribute.RETENTION.max());
 
     private final KeyValueRecords records;
     private final QueueLookup lookup;

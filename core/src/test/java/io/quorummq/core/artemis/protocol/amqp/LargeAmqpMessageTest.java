@@ -13,6 +13,7 @@ import io.quorummq.core.queue.QueueAttributes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
@@ -57,7 +58,9 @@ final class LargeAmqpMessageTest {
                 1 << 20,
                 Duration.ofHours(1),
                 Duration.ZERO,
-                usual.deadLetterPolicy()));
+                usual.deadLetterPolicy(),
+                false,
+                Map.of()));
         client = new AmqpClient(engine);
         connection = client.connection();
     }

@@ -22,6 +22,7 @@ import jakarta.jms.TextMessage;
 import jakarta.jms.TransactionRolledBackException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.junit.jupiter.api.AfterAll;
@@ -253,7 +254,9 @@ class QueueRulesTest {
                         standard.maxMessageBytes(),
                         standard.retention(),
                         standard.rewind(),
-                        Optional.of(policy)));
+                        Optional.of(policy),
+                        false,
+                        Map.of()));
         clients.send(protocol, queue, "poison");
         assertThat(engine.receiveFrom(queue, 1, Duration.ZERO)).hasSize(1);
         try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);

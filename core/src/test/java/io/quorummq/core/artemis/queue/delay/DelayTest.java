@@ -55,7 +55,9 @@ final class DelayTest {
             2 << 20,
             QueueAttributes.DEFAULT.retention(),
             Duration.ZERO,
-            Optional.empty());
+            Optional.empty(),
+            false,
+            Map.of());
 
     private final SettableClock clock = new SettableClock();
 

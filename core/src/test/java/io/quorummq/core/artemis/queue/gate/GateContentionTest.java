@@ -233,6 +233,8 @@ class GateContentionTest {
                 standard.maxMessageBytes(),
                 standard.retention(),
                 standard.rewind(),
-                standard.deadLetterPolicy());
+                standard.deadLetterPolicy(),
+                false,
+                Map.of());
     }
 }

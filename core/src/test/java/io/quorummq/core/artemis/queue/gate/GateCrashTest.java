@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.junit.jupiter.api.Tag;
@@ -160,7 +161,9 @@ class GateCrashTest {
                                     1 << 20,
                                     Duration.ofHours(1),
                                     Duration.ZERO,
-                                    QueueAttributes.DEFAULT.deadLetterPolicy())));
+                                    QueueAttributes.DEFAULT.deadLetterPolicy(),
+                                    false,
+                                    Map.of())));
             var text = "ä".repeat(300_000);
             try (var connection = engine.core();
                     var session = connection.createSession();

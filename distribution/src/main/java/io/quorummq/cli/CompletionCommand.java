@@ -2,10 +2,9 @@
 package io.quorummq.cli;
 
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The {@code completion} command, which prints a shell completion script for all commands and options. */
 @Command(
@@ -14,9 +13,7 @@ import picocli.CommandLine.Spec;
         description = "Print a completion script for bash and zsh: source <(quorummq completion)",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
-public final class CompletionCommand implements Runnable {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class CompletionCommand extends CliCommand implements Runnable {
 
     @Override
     public void run() {

@@ -4,6 +4,7 @@ package io.quorummq.cli;
 import io.quorummq.cli.logging.LogFormat;
 import io.quorummq.cli.logging.LoggingSetup;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.demo.ClusterDemoRun;
 import io.quorummq.demo.DemoRun;
 import java.io.PrintWriter;
@@ -11,10 +12,7 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code demo} command, which demonstrates the broker in a single run that needs no setup and leaves no files
@@ -26,7 +24,7 @@ import picocli.CommandLine.Spec;
                 + " leader failover.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends CliCommand implements Callable<Integer> {
     private final InstantSource clock;
     private final SecureRandom random;
 
@@ -41,9 +39,6 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--log", description = "Show the nodes' logs in addition to the demo's output")
     private boolean isLogShown;
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     /** Creates the command with the given clock and the random source for its secrets. */
     public DemoCommand(InstantSource clock, SecureRandom random) {
         this.clock = clock;
@@ -56,7 +51,7 @@ public final class DemoCommand implements Callable<Integer> {
         switch (nodes) {
             case 1 -> runOneNode(out);
             case 3 -> new ClusterDemoRun(out, clock, System::nanoTime, random).run(isLogShown);
-            default -> throw new ParameterException(spec.commandLine(), "--nodes=" + nodes + ", allowed: 1 or 3");
+            default -> throw usageError("--nodes=" + nodes + ", allowed: 1 or 3");
         }
         return 0;
     }

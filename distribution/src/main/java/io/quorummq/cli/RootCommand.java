@@ -2,16 +2,14 @@
 package io.quorummq.cli;
 
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.CliErrorHandler;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The top-level command. {@code Main} registers its subcommands. */
 @Command(
@@ -32,9 +30,7 @@ import picocli.CommandLine.Spec;
             "Environment: QUORUMMQ_SECRET_ID and QUORUMMQ_SECRET_KEY (credential), QUORUMMQ_HOME,",
             "QUORUMMQ_JAVA_OPTS, and variables such as QUORUMMQ_CORE_PORT for the properties of" + " broker.xml."
         })
-public final class RootCommand implements Runnable {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class RootCommand extends CliCommand implements Runnable {
 
     /**
      * Returns a parser for the given arguments that contains only the requested command. Introspecting the options of
@@ -92,6 +88,6 @@ public final class RootCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing command");
+        throw usageError("missing command");
     }
 }

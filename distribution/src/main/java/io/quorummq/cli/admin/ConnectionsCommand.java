@@ -3,6 +3,7 @@ package io.quorummq.cli.admin;
 
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ListingReport;
 import io.quorummq.cli.output.Terminal;
 import java.util.Map;
@@ -10,18 +11,15 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code connections} command, which lists or closes the client connections of a running node. */
 @Command(
         name = "connections",
         mixinStandardHelpOptions = true,
         description = "List client connections of JMS, AMQP and other messaging protocols, or close one.")
-public final class ConnectionsCommand implements Callable<Integer> {
+public final class ConnectionsCommand extends CliCommand implements Callable<Integer> {
     @Mixin
     private CmqCommandSupport commands;
 
@@ -40,9 +38,6 @@ public final class ConnectionsCommand implements Callable<Integer> {
             description = "Close the connection with this ID and redeliver its unacknowledged messages")
     private @Nullable String closedId;
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     /** Creates the command, which calls the node selected by the given options. */
     public ConnectionsCommand(CmqCommandSupport commands) {
         this.commands = commands;
@@ -54,8 +49,7 @@ public final class ConnectionsCommand implements Callable<Integer> {
             return list.search(commands, spec, ListingReport.CONNECTIONS, word);
         }
         if (word != null) {
-            throw new ParameterException(
-                    spec.commandLine(), "--close takes one ID and no search word, but got " + word);
+            throw usageError("--close takes one ID and no search word, but got " + word);
         }
         var parameters = Map.of("connectionId", closedId);
         return commands.run(spec, (client, out) -> {

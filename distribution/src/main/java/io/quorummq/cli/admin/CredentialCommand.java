@@ -3,6 +3,7 @@ package io.quorummq.cli.admin;
 
 import io.quorummq.cli.client.ClusterOptions;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cluster.ClusterConnector;
 import io.quorummq.control.protocol.CredentialChange;
@@ -21,11 +22,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code credential} commands, which manage the credentials of a cluster. Changes take effect on all nodes
@@ -38,15 +36,12 @@ import picocli.CommandLine.Spec;
                 + " immediately.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
-public final class CredentialCommand implements Runnable {
+public final class CredentialCommand extends CliCommand implements Runnable {
     private static final String NEAR = "Queue or topic whose shard serves the credential's JMS, AMQP, STOMP and MQTT"
             + " connections; an operator can name TENANT.QUEUE";
 
     private final ClusterConnector connector;
     private final SecureRandom random;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     /**
      * Creates the command. It reaches a running cluster through the connector and generates IDs and keys from the
@@ -59,7 +54,7 @@ public final class CredentialCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing subcommand: add, list, set or remove");
+        throw usageError("missing subcommand: add, list, set or remove");
     }
 
     @Command(
@@ -186,12 +181,11 @@ public final class CredentialCommand implements Runnable {
                     boolean isOlderKeyDropped) {
         var roles = access.roles();
         if (roles == null && near == null && newKey == null && !isOlderKeyDropped) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw usageError(
                     "nothing to change: specify --send, --consume, --role, --near, --new-key, --secret-key or --remove-older-key");
         }
         if (overlaps && newKey == null) {
-            throw new ParameterException(spec.commandLine(), "--overlap requires --new-key or --secret-key");
+            throw usageError("--overlap requires --new-key or --secret-key");
         }
         var key = newKey == null ? null : NewKeys.checked(secretId, newKey.key(random));
         users(cluster)

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.StdinBodyReader;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.RiskConfirmation;
 import io.quorummq.cli.output.Terminal;
@@ -33,11 +34,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code definitions export|import} commands, which save the definitions of a running cluster to a file and load
@@ -48,7 +46,7 @@ import picocli.CommandLine.Spec;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "Export and import tenants, queues, topics, subscriptions and users, without messages.")
-public final class DefinitionsCommand implements Runnable {
+public final class DefinitionsCommand extends CliCommand implements Runnable {
     private static final int FILE_BYTES_MAX = 64 << 20;
 
     private final ClusterConnector connector;
@@ -58,9 +56,6 @@ public final class DefinitionsCommand implements Runnable {
 
     @Mixin
     private CmqCommandSupport commands;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     /**
      * Creates the command. It manages users through the connector and generates the keys of new users from the random
@@ -81,7 +76,7 @@ public final class DefinitionsCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing subcommand for definitions: export or import");
+        throw usageError("missing subcommand for definitions: export or import");
     }
 
     @Command(name = "export", mixinStandardHelpOptions = true, description = "Write the definitions as JSON.")
@@ -103,8 +98,7 @@ public final class DefinitionsCommand implements Runnable {
                     boolean isOfAll) {
         var isPiped = file.toString().equals(StdinBodyReader.NAME);
         if (isPiped && hasSecrets) {
-            throw new ParameterException(
-                    spec.commandLine(), "--secrets requires a FILE, which only its owner will be able to read");
+            throw usageError("--secrets requires a FILE, which only its owner will be able to read");
         }
         if (!isPiped) {
             requireReplaceable(file);
@@ -219,8 +213,7 @@ public final class DefinitionsCommand implements Runnable {
         var isOther =
                 Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
         if (isOther || !Files.isDirectory(file.toAbsolutePath().resolveSibling("."))) {
-            throw new ParameterException(
-                    spec.commandLine(), "FILE=" + file + ", allowed: a regular file in an existing directory, or -");
+            throw usageError("FILE=" + file + ", allowed: a regular file in an existing directory, or -");
         }
     }
 
@@ -247,7 +240,7 @@ public final class DefinitionsCommand implements Runnable {
 
     private void requireNoTenant(String other) {
         if (commands.tenant().isPresent()) {
-            throw new ParameterException(spec.commandLine(), "--tenant cannot be combined with " + other);
+            throw usageError("--tenant cannot be combined with " + other);
         }
     }
 

@@ -5,6 +5,7 @@ import io.quorummq.cli.client.AttributeParser;
 import io.quorummq.cli.client.AttributePrinter;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.ListingReport;
 import io.quorummq.cmqclient.PagedListAction;
@@ -16,11 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code quorummq tenant} commands, which manage the tenants of a cluster and their quotas. */
 @Command(
@@ -28,7 +26,7 @@ import picocli.CommandLine.Spec;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, show, create, limit and delete tenants of a running node.")
-public final class TenantCommand implements Runnable {
+public final class TenantCommand extends CliCommand implements Runnable {
     private static final String LIMITS =
             "Quotas: maxQps, maxBps, maxQueues, maxTopics, maxSubscriptions, maxConnections,"
                     + " maxLeased, maxDelayed; each takes a number or none";
@@ -41,18 +39,13 @@ public final class TenantCommand implements Runnable {
     @Mixin
     private CmqCommandSupport commands;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
-    private CommandSpec spec;
-
     public TenantCommand(CmqCommandSupport commands) {
         this.commands = commands;
     }
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "missing subcommand for tenant: list, show, create, set or delete");
+        throw usageError("missing subcommand for tenant: list, show, create, set or delete");
     }
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List tenants and their resource usage.")

@@ -3,6 +3,7 @@ package io.quorummq.cli.cluster;
 
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.CliErrorHandler;
 import io.quorummq.cli.output.TimeLeft;
 import io.quorummq.cluster.ClusterConnector;
@@ -45,11 +46,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code cluster} commands, which manage the nodes of a running cluster and the placement of its replicas from any
@@ -61,7 +59,7 @@ import picocli.CommandLine.Spec;
         description = "Inspect, verify and change the nodes of a running cluster from any of its instances.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
-public final class ClusterCommand implements Runnable {
+public final class ClusterCommand extends CliCommand implements Runnable {
 
     private static final Duration RESUME_MAX = Duration.ofMinutes(5);
     private static final int REPLICAS_MIN = 3;
@@ -71,9 +69,6 @@ public final class ClusterCommand implements Runnable {
     private final InstantSource clock;
     private final SecureRandom random;
     private final Poller poller;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     /**
      * Creates the command, which reaches the cluster through the given connector.
@@ -89,8 +84,7 @@ public final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
+        throw usageError(
                 "missing subcommand: status, plan, add, drain, remove, replace, copies, zone, maintenance, auto-split,"
                         + " transfer, resume, verify or renew-certificates");
     }

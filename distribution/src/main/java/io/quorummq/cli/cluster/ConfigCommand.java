@@ -3,6 +3,7 @@ package io.quorummq.cli.cluster;
 
 import io.quorummq.cli.client.ClusterOptions;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.Terminal;
@@ -23,11 +24,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code config} commands, which change the live settings of all nodes and shards without a restart. */
 @Command(
@@ -36,7 +34,7 @@ import picocli.CommandLine.Spec;
         description = "Change the address settings, permissions, queues, diverts and bridges of a running cluster.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
-public final class ConfigCommand implements Runnable {
+public final class ConfigCommand extends CliCommand implements Runnable {
 
     private static final String FILE =
             "A broker.xml (default: the one in the instance directory; required with --endpoint)";
@@ -45,9 +43,6 @@ public final class ConfigCommand implements Runnable {
     private final ClusterConnector connector;
     private final ConfirmationPrompt consent;
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     public ConfigCommand(ClusterConnector connector, ConfirmationPrompt consent) {
         this.connector = connector;
         this.consent = consent;
@@ -55,7 +50,7 @@ public final class ConfigCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing subcommand: diff, apply, history, show or rollback");
+        throw usageError("missing subcommand: diff, apply, history, show or rollback");
     }
 
     @Command(
@@ -90,7 +85,7 @@ public final class ConfigCommand implements Runnable {
 
     private BrokerDocument read(ClusterOptions cluster, @Nullable Path file) {
         if (file == null && cluster.isRemote()) {
-            throw new ParameterException(spec.commandLine(), "--endpoint requires a FILE");
+            throw usageError("--endpoint requires a FILE");
         }
         var home = cluster.home();
         return BrokerDocument.read(file == null ? home.brokerXml() : file.toAbsolutePath(), home.directory());

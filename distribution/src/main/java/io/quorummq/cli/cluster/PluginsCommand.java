@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.CliErrorHandler;
 import io.quorummq.cli.output.TextTable;
 import io.quorummq.cluster.ClusterConnector;
@@ -22,9 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code plugins} command, which lists the plugins of each node. */
 @Command(
@@ -33,7 +32,7 @@ import picocli.CommandLine.Spec;
         versionProvider = VersionProvider.class,
         description =
                 "List the plugins of each node with their version, checksum, calls, errors and time spent. Exits with code 1 if the nodes differ.")
-public final class PluginsCommand implements Callable<Integer> {
+public final class PluginsCommand extends CliCommand implements Callable<Integer> {
     private final ClusterConnector connector;
 
     @Mixin
@@ -44,9 +43,6 @@ public final class PluginsCommand implements Callable<Integer> {
 
     @Option(names = "--rules", description = "Also list the calls of each rule, such as a key of JsonSchemaPolicy")
     private boolean listsRules;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     /** Creates the command, which reaches the cluster through the given connector. */
     public PluginsCommand(ClusterConnector connector) {

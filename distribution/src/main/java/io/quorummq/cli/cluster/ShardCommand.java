@@ -3,6 +3,7 @@ package io.quorummq.cli.cluster;
 
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.CliErrorHandler;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.TextTable;
@@ -22,10 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code shard} commands, which manage the Raft groups among which a cluster divides its tenants. */
 @Command(
@@ -34,7 +32,7 @@ import picocli.CommandLine.Spec;
         description = "List, add and split the shards among which a running cluster divides its tenants.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
-public final class ShardCommand implements Runnable {
+public final class ShardCommand extends CliCommand implements Runnable {
 
     private static final Duration POLL_PERIOD = Duration.ofMillis(200);
     private static final Duration ELECTION_MAX = Duration.ofMinutes(1);
@@ -43,9 +41,6 @@ public final class ShardCommand implements Runnable {
     private final ClusterConnector connector;
     private final Poller poller;
     private final ConfirmationPrompt prompt;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     public ShardCommand(ClusterConnector connector, Poller poller) {
         this(connector, poller, ConfirmationPrompt.ofTerminal());
@@ -59,9 +54,7 @@ public final class ShardCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "missing subcommand: list, add, split, recover, outboxes, outbox, discard or resolve");
+        throw usageError("missing subcommand: list, add, split, recover, outboxes, outbox, discard or resolve");
     }
 
     @Command(
@@ -150,7 +143,7 @@ public final class ShardCommand implements Runnable {
             @Option(names = "--count", required = true, paramLabel = "N", description = "The most messages to delete")
                     long count) {
         if (count < 1) {
-            throw new ParameterException(spec.commandLine(), "invalid --count " + count + "; allowed: 1 or more");
+            throw usageError("invalid --count " + count + "; allowed: 1 or more");
         }
 
         try (var session = connector.open(home.home())) {

@@ -3,6 +3,7 @@ package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cluster.ClusterConnector;
@@ -18,10 +19,8 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code backup} command, which backs up a running cluster from any of its nodes, or the files of stopped nodes. */
 @Command(
@@ -31,7 +30,7 @@ import picocli.CommandLine.Spec;
         description = "Write a backup of the running cluster to a directory on the machine of this"
                 + " instance's node. The backup contains everything acknowledged before it started;"
                 + " clients can keep working.")
-public final class BackupCommand implements Runnable {
+public final class BackupCommand extends CliCommand implements Runnable {
 
     private final ClusterConnector connector;
 
@@ -49,9 +48,6 @@ public final class BackupCommand implements Runnable {
 
     @Mixin
     private PartialBackupOptions partial = new PartialBackupOptions();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     /** Creates the command, which reaches the cluster through the given connector. */
     public BackupCommand(ClusterConnector connector) {

@@ -6,6 +6,7 @@ import io.quorummq.cli.logging.LogFormat;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.PortOptions;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.CliErrorHandler;
 import io.quorummq.cli.upgrade.UpgradeCheck;
 import io.quorummq.config.ConfigOverrides;
@@ -25,10 +26,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code check} command, which validates the configuration of a QuorumMQ instance or of an Artemis instance that is
@@ -42,7 +41,7 @@ import picocli.CommandLine.Spec;
         versionProvider = VersionProvider.class,
         footerHeading = "%n",
         footer = "An Apache Artemis instance directory can also be checked. No files are modified.")
-public final class CheckCommand implements Callable<Integer> {
+public final class CheckCommand extends CliCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "HOME",
             arity = "0..1",
@@ -71,9 +70,6 @@ public final class CheckCommand implements Callable<Integer> {
             split = ",",
             description = "With --production, do not check these items, such as three-nodes")
     private List<String> skipped = new ArrayList<>();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {

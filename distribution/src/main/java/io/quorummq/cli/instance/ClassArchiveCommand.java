@@ -3,13 +3,12 @@ package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code class-archive} command, which builds the JVM class-data archives that shorten startup. */
 @Command(
@@ -17,7 +16,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class,
         description = "Build the class-data archive, which halves startup time, and print its path.")
-public final class ClassArchiveCommand implements Callable<Integer> {
+public final class ClassArchiveCommand extends CliCommand implements Callable<Integer> {
     /** The launcher evaluates this option, when it chooses the directory of the archives. */
     @Mixin
     @SuppressWarnings("unused")
@@ -25,9 +24,6 @@ public final class ClassArchiveCommand implements Callable<Integer> {
 
     @Option(names = "--client", description = "Build only the smaller archive for commands that call a node")
     private boolean isClientAlone;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.PortOptions;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.config.ArtemisInstance;
 import io.quorummq.config.ClusterInitializer;
 import io.quorummq.config.ClusterPlan;
@@ -22,11 +23,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code create} command, which creates a self-contained instance directory, or one for each node of a cluster.
@@ -38,7 +36,7 @@ import picocli.CommandLine.Spec;
                 + " credential. With --nodes or --node, create one below DIR for each node of a cluster.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
-public final class CreateCommand implements Runnable {
+public final class CreateCommand extends CliCommand implements Runnable {
     private final InstantSource clock;
     private final SecureRandom random;
 
@@ -80,9 +78,6 @@ public final class CreateCommand implements Runnable {
             description = "Use TLS certificates between the nodes; always enabled if a node is not on loopback")
     private boolean isTls;
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     /**
      * Creates the command. Certificates are valid from the clock's current time, and IDs and secrets are generated from
      * the random source.
@@ -95,12 +90,10 @@ public final class CreateCommand implements Runnable {
     @Override
     public void run() {
         if (nodes != null && !machines.isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(), "--nodes (one machine) and --node (separate machines) are mutually exclusive");
+            throw usageError("--nodes (one machine) and --node (separate machines) are mutually exclusive");
         }
         if (from != null && shards != 1) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw usageError(
                     "--from and --shards are mutually exclusive: add shards with 'quorummq shard add' after the migration");
         }
         var instance = Optional.ofNullable(from).map(ArtemisInstance::new);

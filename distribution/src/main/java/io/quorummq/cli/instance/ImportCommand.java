@@ -3,6 +3,7 @@ package io.quorummq.cli.instance;
 
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.config.LocalClusterInstances;
 import io.quorummq.config.ShellQuoter;
 import io.quorummq.core.ConfigurationException;
@@ -13,9 +14,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code import} command, which loads the messages of an Artemis broker into a cluster that has never been started.
@@ -27,7 +26,7 @@ import picocli.CommandLine.Spec;
         description = "Import the queues and messages of a stopped Artemis 2.x broker into a new cluster. Create the"
                 + " cluster with 'create', run the import, then start it. The old broker's files are not"
                 + " modified.")
-public final class ImportCommand implements Runnable {
+public final class ImportCommand extends CliCommand implements Runnable {
     private final InstantSource clock;
 
     @Mixin
@@ -35,9 +34,6 @@ public final class ImportCommand implements Runnable {
 
     @Parameters(paramLabel = "DIR", description = "Instance directory or data directory of the old broker")
     private Path directory = Path.of("");
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     /** Creates the command. Messages that are due after the clock's current time are counted as scheduled. */
     public ImportCommand(InstantSource clock) {

@@ -4,6 +4,7 @@ package io.quorummq.cli.instance;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.PointInTime;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.node.restore.InstanceRestorer;
@@ -19,11 +20,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** The {@code restore} command, which restores a backup into a node of a cluster that has never been started. */
@@ -33,7 +32,7 @@ import picocli.CommandLine.TypeConversionException;
         versionProvider = VersionProvider.class,
         description = "Restore a backup into a new instance. Create the instances with 'create', restore the same"
                 + " backup into each, then start them. The cluster is paused until 'cluster resume'.")
-public final class RestoreCommand implements Runnable {
+public final class RestoreCommand extends CliCommand implements Runnable {
     private static final String LATEST = "latest";
 
     @Mixin
@@ -59,17 +58,13 @@ public final class RestoreCommand implements Runnable {
                             + " The restore gives exactly the same state, or fails")
     private List<Long> indexes = new ArrayList<>();
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public void run() {
         if (indexes.isEmpty() && spec.commandLine().getParseResult().hasMatchedOption("--indexes")) {
-            throw new ParameterException(spec.commandLine(), "--indexes is empty; expected a list such as 35,11");
+            throw usageError("--indexes is empty; expected a list such as 35,11");
         }
         if (!indexes.isEmpty() && (until == null || until.equals(LATEST))) {
-            throw new ParameterException(
-                    spec.commandLine(), "--indexes needs --until with the time that the first node's restore printed");
+            throw usageError("--indexes needs --until with the time that the first node's restore printed");
         }
         var target = home.home();
         if (!Files.exists(target.cluster())) {

@@ -7,6 +7,7 @@ import io.quorummq.cli.logging.LoggingSetup;
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.PortOptions;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.config.ConfigOverrides;
 import io.quorummq.config.InitialCredentialProvider;
@@ -26,9 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code run} command, which runs a node in the foreground until it receives a stop signal. */
 @Command(
@@ -41,7 +40,7 @@ import picocli.CommandLine.Spec;
             "Missing files are created: the configuration in etc/, a credential (from" + " QUORUMMQ_SECRET_ID and",
             "QUORUMMQ_SECRET_KEY if set, otherwise generated), data/ and log/."
         })
-public final class RunCommand implements Runnable {
+public final class RunCommand extends CliCommand implements Runnable {
     private static final int LOOK_MILLIS = 20;
     private static final int ROLE_LOOK_MILLIS = 250;
 
@@ -60,9 +59,6 @@ public final class RunCommand implements Runnable {
             mapFallbackValue = "true",
             description = "Set a property of broker.xml, for example -Dquorummq.host=0.0.0.0")
     private Map<String, String> properties = new LinkedHashMap<>();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     private volatile @Nullable Node node;
     /** The credential that this start created for a new instance, if any. */

@@ -3,17 +3,15 @@ package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.Units;
+import io.quorummq.cli.output.CliCommand;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code message} commands, which act on a received message while its lease lasts. */
 @Command(
@@ -21,13 +19,9 @@ import picocli.CommandLine.Spec;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "Extend the lease of a received message, or release, dead-letter or delete it.")
-public final class MessageCommand implements Runnable {
+public final class MessageCommand extends CliCommand implements Runnable {
     @Mixin
     private CmqCommandSupport commands;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
-    private CommandSpec spec;
 
     /** Creates the command with the options that all its subcommands share. */
     public MessageCommand(CmqCommandSupport commands) {
@@ -36,8 +30,7 @@ public final class MessageCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "missing subcommand for message: extend, release, dead-letter or delete");
+        throw usageError("missing subcommand for message: extend, release, dead-letter or delete");
     }
 
     @Command(

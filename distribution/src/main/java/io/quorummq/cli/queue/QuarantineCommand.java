@@ -3,6 +3,7 @@ package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.PositiveIntConverter;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.Terminal;
@@ -30,7 +31,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code quarantine} commands, which manage the stored messages that the broker cannot read. */
 @Command(
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, export, retry and discard the messages of a queue that cannot be read.")
-public final class QuarantineCommand implements Runnable {
+public final class QuarantineCommand extends CliCommand implements Runnable {
     private static final String QUEUE = "Queue name, as shown by 'cluster status'";
     private static final int PAGE_MESSAGES_MAX = 100;
 
@@ -47,10 +47,6 @@ public final class QuarantineCommand implements Runnable {
     @Mixin
     private CmqCommandSupport commands;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
-    private CommandSpec spec;
-
     public QuarantineCommand(CmqCommandSupport commands, ConfirmationPrompt consent) {
         this.commands = commands;
         this.consent = consent;
@@ -58,8 +54,7 @@ public final class QuarantineCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "missing subcommand for quarantine: list, export, retry or discard");
+        throw usageError("missing subcommand for quarantine: list, export, retry or discard");
     }
 
     @Command(

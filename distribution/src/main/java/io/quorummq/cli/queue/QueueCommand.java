@@ -7,6 +7,7 @@ import io.quorummq.cli.client.DeletionConfirmation;
 import io.quorummq.cli.client.ListOptions;
 import io.quorummq.cli.option.NonBlankConverter;
 import io.quorummq.cli.option.PointInTime;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.ListingReport;
@@ -21,11 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code queue} commands, which manage the queues and messages of a running node. */
 @Command(
@@ -33,7 +31,7 @@ import picocli.CommandLine.Spec;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List and change queues of a running node; browse, move and purge their messages.")
-public final class QueueCommand implements Runnable {
+public final class QueueCommand extends CliCommand implements Runnable {
     private static final String ATTRIBUTES =
             "Attributes: retentionSeconds, maxMessages, maxMessageBytes, visibilityTimeout, waitSeconds, rewindSeconds, trace,"
                     + " orderedGroups, ackTimeoutSeconds, deadLetterPolicy, or their CMQ names; values may have units, as in 7d"
@@ -41,10 +39,6 @@ public final class QueueCommand implements Runnable {
 
     @Mixin
     private CmqCommandSupport commands;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
-    private CommandSpec spec;
 
     private final ConfirmationPrompt consent;
 
@@ -60,10 +54,8 @@ public final class QueueCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "missing subcommand for queue: list, show, create, set, delete, clear, rewind, browse,"
-                        + " consumers, pause, resume, dead-letters, move, redrive, purge, moves or cancel");
+        throw usageError("missing subcommand for queue: list, show, create, set, delete, clear, rewind, browse,"
+                + " consumers, pause, resume, dead-letters, move, redrive, purge, moves or cancel");
     }
 
     @Command(

@@ -3,6 +3,7 @@ package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.Units;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
@@ -21,11 +22,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code receive} command, which receives messages from a queue of a running node and prints them.
@@ -38,7 +36,7 @@ import picocli.CommandLine.Spec;
             "Without --delete, a message stays leased until its visibility timeout expires, and can then be received"
                     + " again. Each receive counts as a delivery attempt. The 'message' commands extend or end the lease."
         })
-public final class ReceiveCommand implements Callable<Integer> {
+public final class ReceiveCommand extends CliCommand implements Callable<Integer> {
     private static final int BATCH = 16;
     private static final int WAIT_SECONDS_MAX = 30;
     private static final int FOLLOW_WAIT_SECONDS = 20;
@@ -47,10 +45,6 @@ public final class ReceiveCommand implements Callable<Integer> {
 
     @Mixin
     private CmqCommandSupport commands;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
-    private CommandSpec spec;
 
     @Parameters(paramLabel = "QUEUE", description = "Queue name")
     private String queue = "";
@@ -100,7 +94,7 @@ public final class ReceiveCommand implements Callable<Integer> {
         requireInRange("--max", max, 1, MESSAGES_MAX);
         requireInRange("--wait", waitSeconds, 0, WAIT_SECONDS_MAX);
         if (follows && output.writesOneMessage()) {
-            throw new ParameterException(spec.commandLine(), "--follow cannot be combined with --output");
+            throw usageError("--follow cannot be combined with --output");
         }
         output.validate(spec.commandLine(), max, commands.terminal());
         return commands.run(spec, this::receive);
@@ -193,8 +187,7 @@ public final class ReceiveCommand implements Callable<Integer> {
 
     private void requireInRange(String option, long value, int least, int most) {
         if (value < least || value > most) {
-            throw new ParameterException(
-                    spec.commandLine(), option + "=" + value + ", allowed: " + least + " to " + most);
+            throw usageError(option + "=" + value + ", allowed: " + least + " to " + most);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.MessageOptions;
 import io.quorummq.cli.option.StdinBodyReader;
 import io.quorummq.cli.option.Units;
+import io.quorummq.cli.output.CliCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -12,25 +13,19 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code send} command, which sends one message to a queue of a running node and prints its ID. */
 @Command(
         name = "send",
         mixinStandardHelpOptions = true,
         description = "Send a message to a queue of a running node and print its ID.")
-public final class SendCommand implements Callable<Integer> {
+public final class SendCommand extends CliCommand implements Callable<Integer> {
     private final StdinBodyReader piped;
 
     @Mixin
     private CmqCommandSupport commands;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
-    private CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name")
     private String queue = "";

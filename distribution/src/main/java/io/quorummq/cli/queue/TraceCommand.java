@@ -3,6 +3,7 @@ package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.PointInTime;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.core.LineSanitizer;
@@ -20,10 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code trace} command, which prints the recorded trace events for the messages of a queue or a topic. */
 @Command(
@@ -31,16 +30,13 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description =
                 "Show the trace events of one message, or of all messages, of a queue or topic that has" + " trace=1.")
-public final class TraceCommand implements Callable<Integer> {
+public final class TraceCommand extends CliCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     private static final int LINE_MAX = 1000;
 
     @Mixin
     private CmqCommandSupport commands;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Queue name, or topic name with --topic")
     private String name = "";

@@ -3,6 +3,7 @@ package io.quorummq.cli.standby;
 
 import io.quorummq.cli.option.HomeOption;
 import io.quorummq.cli.option.VersionProvider;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.CliErrorHandler;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cluster.ClusterConnector;
@@ -21,10 +22,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code standby} commands, which manage a second site that follows the cluster. */
 @Command(
@@ -33,15 +31,12 @@ import picocli.CommandLine.Spec;
         description = "Create a standby site that follows the cluster, and make it the primary.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class)
-public final class StandbyCommand implements Runnable {
+public final class StandbyCommand extends CliCommand implements Runnable {
     private static final String WITHOUT = "Leave out a standby node that is down or too far behind. Repeatable";
 
     private final ClusterConnector connector;
     private final InstantSource clock;
     private final SecureRandom random;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     public StandbyCommand(ClusterConnector connector, InstantSource clock, SecureRandom random) {
         this.connector = connector;
@@ -51,8 +46,7 @@ public final class StandbyCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "missing subcommand: create, status, switchover, promote or remove");
+        throw usageError("missing subcommand: create, status, switchover, promote or remove");
     }
 
     @Command(
@@ -103,8 +97,7 @@ public final class StandbyCommand implements Runnable {
                     boolean isForced)
             throws InterruptedException {
         if (cancels ? without != null : isForced) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw usageError(
                     cancels
                             ? "--cancel and --without are mutually exclusive"
                             : "--force needs --cancel; see 'quorummq standby promote'");

@@ -4,6 +4,7 @@ package io.quorummq.cli.topic;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.MessageOptions;
 import io.quorummq.cli.option.StdinBodyReader;
+import io.quorummq.cli.output.CliCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -13,10 +14,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code publish} command, which publishes messages to all matching subscriptions of a topic and prints their IDs.
@@ -25,15 +24,11 @@ import picocli.CommandLine.Spec;
         name = "publish",
         mixinStandardHelpOptions = true,
         description = "Publish messages atomically to a topic of a running node and print their IDs.")
-public final class PublishCommand implements Callable<Integer> {
+public final class PublishCommand extends CliCommand implements Callable<Integer> {
     private final StdinBodyReader piped;
 
     @Mixin
     private CmqCommandSupport commands;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
-    private CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name")
     private String topic = "";

@@ -5,6 +5,7 @@ import io.quorummq.cli.client.AttributeParser;
 import io.quorummq.cli.client.AttributePrinter;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.DeletionConfirmation;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cmqclient.PagedListAction;
@@ -17,11 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code subscription list|show|create|set|retry|delete} commands, which manage the topic subscriptions of a running
@@ -32,7 +31,7 @@ import picocli.CommandLine.Spec;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, show, create, change, retry and delete subscriptions to topics of a running node.")
-public final class SubscriptionCommand implements Runnable {
+public final class SubscriptionCommand extends CliCommand implements Runnable {
 
     private static final List<String> LISTS = List.of("filterTag", "bindingKey");
     private static final List<String> NAMES = List.of(
@@ -58,10 +57,6 @@ public final class SubscriptionCommand implements Runnable {
     @Mixin
     private CmqCommandSupport commands;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
-    private CommandSpec spec;
-
     private final ConfirmationPrompt consent;
 
     /** Creates the command with the options that all its subcommands share. */
@@ -76,8 +71,7 @@ public final class SubscriptionCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "missing subcommand for subscription: list, show, create, set, retry or delete");
+        throw usageError("missing subcommand for subscription: list, show, create, set, retry or delete");
     }
 
     @Command(

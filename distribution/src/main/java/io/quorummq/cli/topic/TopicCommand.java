@@ -5,6 +5,7 @@ import io.quorummq.cli.client.AttributeParser;
 import io.quorummq.cli.client.AttributePrinter;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
+import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.ListingReport;
 import java.util.HashMap;
@@ -13,11 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code topic list|show|create|set|delete} commands, which manage the topics of a running node. */
 @Command(
@@ -25,16 +24,12 @@ import picocli.CommandLine.Spec;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, show, create, change and delete topics of a running node.")
-public final class TopicCommand implements Runnable {
+public final class TopicCommand extends CliCommand implements Runnable {
     private static final AttributeParser ATTRIBUTES =
             new AttributeParser("a topic", List.of("maxMsgSize", "filterType", "trace"), List.of());
 
     @Mixin
     private CmqCommandSupport commands;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
-    private CommandSpec spec;
 
     /** Creates the command with the options that all its subcommands share. */
     public TopicCommand(CmqCommandSupport commands) {
@@ -43,8 +38,7 @@ public final class TopicCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "missing subcommand for topic: list, show, create, set or delete");
+        throw usageError("missing subcommand for topic: list, show, create, set or delete");
     }
 
     @Command(

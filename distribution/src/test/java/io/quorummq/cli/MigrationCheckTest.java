@@ -380,7 +380,7 @@ final class MigrationCheckTest {
     }
 
     private static List<Credential> credentialsOf(ArtemisFixture instance) {
-        return new UserMigration(InstanceDirectory.at(instance.directory()), new SecureRandom())
+        return new UserMigration(InstanceDirectory.at(instance.directory()), new SecureRandom(), false)
                 .users()
                 .credentials();
     }

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,6 +72,8 @@ final class LdapLoginIT {
                 etc.resolve("broker.xml"),
                 "<configuration xmlns='urn:activemq'><core xmlns='urn:activemq:core'/></configuration>");
         return new JaasDirectory(
-                new JaasDomains(BrokerConfiguration.read(brokerXml, home), home), Duration.ofSeconds(30));
+                new JaasDomains(BrokerConfiguration.read(brokerXml, home), home),
+                Duration.ofSeconds(30),
+                InstantSource.system());
     }
 }

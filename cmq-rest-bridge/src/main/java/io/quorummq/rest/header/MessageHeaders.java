@@ -23,9 +23,6 @@ public final class MessageHeaders {
     /** The header that lists, separated by commas, the members that were left out completely or in part. */
     public static final String OMITTED = "QMQ-Omitted";
 
-    /** A limit for {@link #of} that leaves room for other headers within the 8 KB that many HTTP programs accept. */
-    public static final int BYTES_DEFAULT = 4096;
-
     /** The header for a content type that is a valid media type. */
     public static final String CONTENT_TYPE = "Content-Type";
 

@@ -30,7 +30,7 @@ final class MessageHeadersTest {
                 "propertyTypes",
                 Map.of(AWKWARD, "long"));
 
-        var headers = MessageHeaders.of(members, MessageHeaders.BYTES_DEFAULT);
+        var headers = MessageHeaders.of(members, 4096);
 
         assertThat(headers.values()).allMatch(value -> value.matches("[ -~]+"));
         assertThat(headers)
@@ -54,7 +54,7 @@ final class MessageHeadersTest {
     @ParameterizedTest
     @ValueSource(strings = {"application/ld+json", "text/plain; charset=UTF-8", "multipart/mixed;boundary=\"a b\""})
     void mediaTypeIsNotEncoded(String type) {
-        var headers = MessageHeaders.of(Map.of("contentType", type), MessageHeaders.BYTES_DEFAULT);
+        var headers = MessageHeaders.of(Map.of("contentType", type), 4096);
 
         assertThat(headers).isEqualTo(Map.of("Content-Type", type));
         assertThat(parameters(headers)).isEqualTo(Map.of("contentType", type));

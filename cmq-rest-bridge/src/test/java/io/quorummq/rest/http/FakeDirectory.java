@@ -8,7 +8,6 @@ import io.quorummq.core.credential.ExternalLogins;
 import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.tenant.TenantName;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -74,11 +73,6 @@ public final class FakeDirectory implements ExternalLogins {
     @Override
     public boolean needsPasswords() {
         return true;
-    }
-
-    @Override
-    public Duration cacheTime() {
-        return Duration.ZERO;
     }
 
     @Override

@@ -238,7 +238,12 @@ final class InMemoryBroker implements Broker {
                 0,
                 0,
                 stored.messages.stream().map(message -> message.enqueued).findFirst(),
-                nextDelayed(stored));
+                nextDelayed(stored),
+                Optional.empty(),
+                0,
+                false,
+                false,
+                false);
     }
 
     private Optional<Instant> nextDelayed(InMemoryQueue stored) {

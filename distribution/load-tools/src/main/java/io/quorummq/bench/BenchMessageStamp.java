@@ -15,8 +15,6 @@ record BenchMessageStamp(int run, int producer, long number, long due, long wall
     /** The size of a stamp, and therefore the minimum body size. */
     static final int BYTES = 2 + 8 + 4 + 12 + 16 + 12;
 
-    static final int PRODUCERS_MAX = 0xffff;
-
     private static final String MARK = "QB";
     private static final int DUE_END = 42;
     private static final HexFormat HEX = HexFormat.of();

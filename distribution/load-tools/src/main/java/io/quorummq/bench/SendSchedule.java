@@ -13,9 +13,6 @@ interface SendSchedule {
     /** Returns the due time of the zero-based n-th send, given the current time {@code now}. */
     long due(long n, long now);
 
-    /** Returns whether sends wait for their due time. Otherwise each send is due immediately. */
-    boolean isPaced();
-
     /** Returns a schedule that sends as fast as confirmations allow. */
     static SendSchedule unlimited() {
         return new Unlimited();
@@ -40,11 +37,6 @@ interface SendSchedule {
         public long due(long n, long now) {
             return now;
         }
-
-        @Override
-        public boolean isPaced() {
-            return false;
-        }
     }
 
     /** A schedule with fixed due times that do not depend on earlier sends. */
@@ -52,11 +44,6 @@ interface SendSchedule {
         @Override
         public long due(long n, long now) {
             return first + (long) (n * intervalNanos);
-        }
-
-        @Override
-        public boolean isPaced() {
-            return true;
         }
     }
 }

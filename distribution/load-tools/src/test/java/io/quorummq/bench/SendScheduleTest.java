@@ -11,7 +11,6 @@ class SendScheduleTest {
     @Test
     void sendIsDueImmediatelyWithoutRateLimit() {
         assertThat(SendSchedule.unlimited().due(7, 123)).isEqualTo(123);
-        assertThat(SendSchedule.unlimited().isPaced()).isFalse();
     }
 
     @Test

@@ -12,10 +12,8 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.http.HttpStatus;
@@ -55,16 +53,6 @@ public final class AdminServer implements AutoCloseable {
     private final Optional<HttpsTls> tls;
     private final ServerConnector plain;
     private final @Nullable ServerConnector secure;
-
-    /** Creates a server without a console, which shows the same metrics to every client. */
-    public AdminServer(AdminSettings settings, Health health, Supplier<String> metrics) {
-        this(
-                settings,
-                health,
-                anybody -> metrics.get(),
-                anybody -> CompletableFuture.completedFuture(metrics.get()),
-                (request, response, callback) -> false);
-    }
 
     /**
      * Creates a server that is not yet listening.

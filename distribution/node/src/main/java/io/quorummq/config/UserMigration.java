@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
-import io.quorummq.control.metadata.ArtemisUsers;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.control.metadata.ArtemisUsers;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.file.PropertiesFile.Entry;
@@ -34,14 +34,10 @@ public final class UserMigration {
      * Reads the current user files. If there are none, there are no users.
      *
      * @param random generates salts for passwords that can be stored only as a hash
+     * @param hasExternalLogins whether to read only the files that {@link UserImport} covers
      * @throws ConfigurationException if an active {@code artemis-users.properties} or
      *     {@code artemis-roles.properties} has an invalid line
      */
-    public UserMigration(InstanceDirectory home, SecureRandom random) {
-        this(home, random, false);
-    }
-
-    /** Works like the other constructor. With external logins, only the files that {@link UserImport} covers are read. */
     public UserMigration(InstanceDirectory home, SecureRandom random, boolean hasExternalLogins) {
         this.home = home;
         this.modules = new LoginModules(

@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,8 +26,7 @@ import org.junit.jupiter.api.Test;
 final class AdminServerTest {
     @Test
     void followerIsReadyButNotLeader() throws Exception {
-        try (var server =
-                new AdminServer(new AdminSettings("127.0.0.1", freePort()), new FollowerHealth(), () -> "m 1\n")) {
+        try (var server = server(new AdminSettings("127.0.0.1", freePort()), () -> "m 1\n")) {
             server.start();
 
             assertThat(get(server, "GET", "/health/live").statusCode()).isEqualTo(200);
@@ -53,7 +53,7 @@ final class AdminServerTest {
         Supplier<String> broken = () -> {
             throw new IllegalStateException("no figures");
         };
-        try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new FollowerHealth(), broken)) {
+        try (var server = server(new AdminSettings("127.0.0.1", freePort()), broken)) {
             server.start();
             try (var socket = new Socket(
                     InetAddress.getLoopbackAddress(), server.endpoint().getPort())) {
@@ -70,7 +70,7 @@ final class AdminServerTest {
     @Test
     void evictsOldestConnectionOfClientWithMostConnections() throws Exception {
         var held = new ArrayList<Socket>();
-        try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new FollowerHealth(), () -> "")) {
+        try (var server = server(new AdminSettings("127.0.0.1", freePort()), () -> "")) {
             server.start();
             var host = InetAddress.getByName("127.0.0.1");
             var port = server.endpoint().getPort();
@@ -145,5 +145,14 @@ final class AdminServerTest {
         public boolean isLeader() {
             return false;
         }
+    }
+
+    private static AdminServer server(AdminSettings settings, Supplier<String> metrics) {
+        return new AdminServer(
+                settings,
+                new FollowerHealth(),
+                anybody -> metrics.get(),
+                anybody -> CompletableFuture.completedFuture(metrics.get()),
+                (request, response, callback) -> false);
     }
 }

@@ -89,7 +89,7 @@ final class ArtemisUsersTest {
 
     @Test
     void namesUserFilesInOneWordAndRelativeToTheInstanceDirectory() {
-        assertThat(new UserMigration(home, new SecureRandom()).users().files())
+        assertThat(new UserMigration(home, new SecureRandom(), false).users().files())
                 .containsExactly("etc/artemis-users.properties");
         assertThat(ArtemisUsers.nameOf(Path.of("/srv/all users"), home.directory()))
                 .isEqualTo("/srv/all+users");
@@ -178,7 +178,7 @@ final class ArtemisUsersTest {
     }
 
     private List<Credential> read() {
-        return new UserMigration(home, new SecureRandom()).users().credentials();
+        return new UserMigration(home, new SecureRandom(), false).users().credentials();
     }
 
     private void write(String which, String text, Charset encoding) throws IOException {

@@ -28,18 +28,6 @@ public final class Restore {
 
     private Restore() {}
 
-    /**
-     * Copies all shards of the backup, verifying all of it in the process. They start paused, in a later generation.
-     *
-     * @param filesOfShard returns the directory in which the new node will open the store of a shard; it must be absent
-     *     or empty
-     * @throws IOException if the backup is incomplete, damaged or from a newer version, or a directory already
-     *     contains files; no partial copy is left behind
-     */
-    public static BackupMetadata into(IntFunction<Path> filesOfShard, Path backup) throws IOException {
-        return into(filesOfShard, backup, Generation.FIRST);
-    }
-
     /** Returns the text of a small file of shard 0 in a backup, if there is one with that name. */
     public static Optional<String> textIn(Path backup, FileName name) throws IOException {
         var source = new BackupFiles(backup);
@@ -48,7 +36,15 @@ public final class Restore {
         return text.stream().findAny();
     }
 
-    /** Works like {@link #into(IntFunction, Path)}, but the shards continue in at least the given generation. */
+    /**
+     * Copies all shards of the backup, verifying all of it in the process. They start paused, in a later generation that is
+     * at least the given one.
+     *
+     * @param filesOfShard returns the directory in which the new node will open the store of a shard; it must be absent
+     *     or empty
+     * @throws IOException if the backup is incomplete, damaged or from a newer version, or a directory already
+     *     contains files; no partial copy is left behind
+     */
     public static BackupMetadata into(IntFunction<Path> filesOfShard, Path backup, Generation lowest)
             throws IOException {
         var source = new BackupFiles(backup);

@@ -52,10 +52,6 @@ public final class LogHolds {
         holds.computeIfPresent(holder, (id, hold) -> new Hold(hold.index(), nanoTicker.getAsLong() + lease.toNanos()));
     }
 
-    public synchronized void release(UUID holder) {
-        holds.remove(holder);
-    }
-
     /**
      * Returns the index up to which the log may be purged, given that this node itself does not need it up to
      * {@code wanted}.

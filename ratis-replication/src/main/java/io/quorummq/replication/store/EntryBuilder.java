@@ -33,11 +33,6 @@ public final class EntryBuilder {
         return operations == 0;
     }
 
-    /** Returns whether a write of this many bytes still fits. */
-    public boolean fits(int bytes) {
-        return (long) buffer.position() + Entry.WRITE_BYTES + bytes <= Entry.BYTES_MAX;
-    }
-
     /** Adds a write, copying the buffer's remaining bytes without moving its position. An empty buffer adds nothing. */
     public void write(FileId file, long offset, ByteBuffer bytes) {
         int length = bytes.remaining();

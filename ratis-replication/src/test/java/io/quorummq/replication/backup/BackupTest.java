@@ -90,7 +90,7 @@ final class BackupTest {
         try (var restored = new Group(directory.resolve("new"))) {
             for (var node = 0; node < 3; node++) {
                 var files = restored.states.files(node);
-                Restore.into(shard -> files, backup);
+                Restore.into(shard -> files, backup, Generation.FIRST);
             }
             var leader = restored.cluster.form().leader();
             var log = leader.leadership().orElseThrow().log();
@@ -153,7 +153,7 @@ final class BackupTest {
         }
 
         assertOnlyTheOwnerCanRead(backup);
-        Restore.into(shard -> directory.resolve("restored"), backup);
+        Restore.into(shard -> directory.resolve("restored"), backup, Generation.FIRST);
         assertOnlyTheOwnerCanRead(directory.resolve("restored"));
         try (var store = Store.open(new LocalDisk(directory.resolve("restored")), StoreSettings.DEFAULT)) {
             store.recover(-1);
@@ -241,7 +241,7 @@ final class BackupTest {
         }
 
         assertOnlyTheOwnerCanRead(backup);
-        Restore.into(shard -> directory.resolve("restored-" + shard), backup);
+        Restore.into(shard -> directory.resolve("restored-" + shard), backup, Generation.FIRST);
         try (var store = Store.open(new LocalDisk(directory.resolve("restored-1")), StoreSettings.DEFAULT)) {
             store.recover(-1);
             assertNumbers(store, 100);
@@ -290,7 +290,10 @@ final class BackupTest {
 
         assertOnlyTheOwnerCanRead(backup);
         try (var restored = new Group(directory.resolve("new"), 1)) {
-            Restore.into(shard -> shard == 1 ? restored.states.files(0) : directory.resolve("restored-0"), backup);
+            Restore.into(
+                    shard -> shard == 1 ? restored.states.files(0) : directory.resolve("restored-0"),
+                    backup,
+                    Generation.FIRST);
             assertNumbers(restored.formReplica().state().store(), acknowledged);
         }
     }
@@ -324,7 +327,7 @@ final class BackupTest {
             source.write(backup);
         }
 
-        Restore.into(shard -> directory.resolve("restored-" + shard), backup);
+        Restore.into(shard -> directory.resolve("restored-" + shard), backup, Generation.FIRST);
         try (var store = Store.open(new LocalDisk(directory.resolve("restored-1")), StoreSettings.DEFAULT)) {
             store.recover(-1);
             assertNumbers(store, 500);
@@ -399,7 +402,7 @@ final class BackupTest {
     private void assertRefused(Path backup, String why) throws IOException {
         var target = directory.resolve("target");
         Files.createDirectories(target);
-        assertThatThrownBy(() -> Restore.into(shard -> target.resolve("of-" + shard), backup))
+        assertThatThrownBy(() -> Restore.into(shard -> target.resolve("of-" + shard), backup, Generation.FIRST))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(why);
         assertThat(target).isEmptyDirectory();

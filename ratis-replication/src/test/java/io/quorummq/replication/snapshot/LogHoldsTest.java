@@ -25,7 +25,7 @@ final class LogHoldsTest {
         assertThat(holds.limit(100)).isEqualTo(30);
         assertThat(holds.limit(20)).isEqualTo(20);
 
-        holds.release(other);
+        holds.hold(other, 60, LEASE);
         assertThat(holds.limit(100)).isEqualTo(50);
     }
 

@@ -77,12 +77,10 @@ final class EntryTest {
     }
 
     @Test
-    void fitsPredictsEntrySizeLimit() {
+    void entryAcceptsWritesUpToItsSizeLimit() {
         var builder = new EntryBuilder(16);
         int largest = Entry.BYTES_MAX - builder.size() - Entry.WRITE_BYTES;
 
-        assertThat(builder.fits(largest)).isTrue();
-        assertThat(builder.fits(largest + 1)).isFalse();
         builder.write(FILE, 0, ByteBuffer.allocate(largest));
         assertThatThrownBy(() -> builder.write(FILE, largest, ByteBuffer.allocate(1)))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.credential;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Rejects every external login. */
@@ -16,11 +15,6 @@ final class DisabledLogins implements ExternalLogins {
     @Override
     public boolean needsPasswords() {
         return false;
-    }
-
-    @Override
-    public Duration cacheTime() {
-        return Duration.ZERO;
     }
 
     @Override

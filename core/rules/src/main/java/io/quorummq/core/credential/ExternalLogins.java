@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.credential;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -22,9 +21,6 @@ public interface ExternalLogins {
     default boolean acceptsTokens() {
         return false;
     }
-
-    /** Returns the longest time for which a verification stays valid. */
-    Duration cacheTime();
 
     /**
      * Returns whether {@link #logIn} is responsible for the request. That is the case if external logins are enabled, the

@@ -35,10 +35,6 @@ public record LoginRequest(
         return new LoginRequest(user, password, List.of(), null);
     }
 
-    public static LoginRequest ofToken(String token) {
-        return new LoginRequest(null, token, List.of(), null);
-    }
-
     public static LoginRequest ofCertificates(List<X509Certificate> chain) {
         return new LoginRequest(null, null, chain, null);
     }

@@ -87,11 +87,6 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
     }
 
     @Override
-    public Duration cacheTime() {
-        return settings.cacheTime();
-    }
-
-    @Override
     public boolean handles(LoginRequest request) {
         var user = request.user();
         return (request.password() != null || !request.certificates().isEmpty())
@@ -154,7 +149,7 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
     }
 
     private boolean isOlderThan(int quartersOfCacheTime, LoginResult.Accepted login, Instant now) {
-        var age = cacheTime().multipliedBy(quartersOfCacheTime).dividedBy(4);
+        var age = settings.cacheTime().multipliedBy(quartersOfCacheTime).dividedBy(4);
         return now.isAfter(login.verifiedAt().plus(age));
     }
 
@@ -194,7 +189,7 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
         if (!clock.instant().isBefore(user.expiry())) {
             return new LoginResult.Rejected("the token of " + user.name() + " expired at " + user.expiry());
         }
-        var cacheEnd = start.plus(cacheTime());
+        var cacheEnd = start.plus(settings.cacheTime());
         return new LoginResult.Accepted(
                 settings.mapping().credentialOf(user, roles.get()),
                 start,
@@ -230,7 +225,7 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
                     "Failed to verify an external login: {}. Cached logins stay valid for up to {} s. Built-in"
                             + " credentials are not affected",
                     LineSanitizer.of(outage.reason(), REASON_CHARACTERS_MAX),
-                    cacheTime().toSeconds());
+                    settings.cacheTime().toSeconds());
         }
     }
 

@@ -39,32 +39,4 @@ public record QueueCounts(
         long heldBack,
         boolean isReadAheadBlocked,
         boolean isPaused,
-        boolean isCounting) {
-    /** Creates the counts of a running queue without dead letters and ordered groups. */
-    public QueueCounts(
-            long active,
-            long leased,
-            long delayed,
-            long rewindable,
-            long paged,
-            long added,
-            long acknowledged,
-            Optional<Instant> oldest,
-            Optional<Instant> nextDelayed) {
-        this(
-                active,
-                leased,
-                delayed,
-                rewindable,
-                paged,
-                added,
-                acknowledged,
-                oldest,
-                nextDelayed,
-                Optional.empty(),
-                0,
-                false,
-                false,
-                false);
-    }
-}
+        boolean isCounting) {}

@@ -44,10 +44,6 @@ public interface ConsumerLogins {
             prefixes = Set.copyOf(prefixes);
         }
 
-        public Group(String login, Optional<String> near, Set<String> names) {
-            this(login, near, names, Set.of(), false);
-        }
-
         /** Returns whether moving the range would leave the login and one of its names on different shards. */
         public boolean isSeparatedBy(NameRange range) {
             if (near.filter(range::contains).isPresent()) {

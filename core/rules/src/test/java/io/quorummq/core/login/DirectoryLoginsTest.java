@@ -12,6 +12,7 @@ import io.quorummq.core.credential.LoginResult.Rejected;
 import io.quorummq.core.credential.LoginResult.Unavailable;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -126,7 +127,8 @@ final class DirectoryLoginsTest {
         assertThat(logIn(LoginRequest.ofPassword("app", "right"))).isInstanceOf(Rejected.class);
         assertThat(directory.calls).hasValue(0);
 
-        assertThat(logIn(LoginRequest.ofToken("right")).toString()).contains("Rejected", "built-in credential");
+        assertThat(logIn(new LoginRequest(null, "right", List.of(), null)).toString())
+                .contains("Rejected", "built-in credential");
     }
 
     @Test
@@ -140,7 +142,8 @@ final class DirectoryLoginsTest {
         }
 
         assertThat(logIn(LoginRequest.ofPassword("bob", "right")).toString()).contains("Unavailable", "waiting");
-        assertThat(logIn(LoginRequest.ofToken("eyJhbGci.e30.c2ln"))).isInstanceOf(Rejected.class);
+        assertThat(logIn(new LoginRequest(null, "eyJhbGci.e30.c2ln", List.of(), null)))
+                .isInstanceOf(Rejected.class);
         assertThat(counters.pending()).isEqualTo(LoginThreads.WAITING_MAX + 1);
 
         directory.thaw.complete(null);

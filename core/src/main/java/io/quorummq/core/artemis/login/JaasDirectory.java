@@ -72,16 +72,11 @@ public final class JaasDirectory implements Directory {
     private final Map<LoginModuleEntry, ModuleFactory> factories = new ConcurrentHashMap<>();
 
     /**
-     * Creates the directory without contacting any server.
+     * Creates the directory without contacting any server. It caches signing keys by the given clock.
      *
      * @param timeout the limit for the network operations of an LDAP module that sets none
      * @throws ConfigurationException if the class of a module cannot be loaded
      */
-    public JaasDirectory(JaasDomains domains, Duration timeout) {
-        this(domains, timeout, InstantSource.system());
-    }
-
-    /** Creates a directory that caches signing keys by the given clock. */
     public JaasDirectory(JaasDomains domains, Duration timeout, InstantSource clock) {
         this.domains = domains;
         this.clock = clock;

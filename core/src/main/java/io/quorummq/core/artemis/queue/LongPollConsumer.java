@@ -5,7 +5,6 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.message.convert.PagedPull;
 import io.quorummq.core.artemis.queue.gate.MessageTransit;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
-import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
@@ -65,12 +64,7 @@ public final class LongPollConsumer implements Consumer {
         return groupOrder;
     }
 
-    /** Receives messages for a CMQ caller; see {@link io.quorummq.core.queue.Broker#receive}. */
-    public CompletableFuture<List<Delivery>> receive(int max, Duration wait, Duration visibility) {
-        return receive(max, wait, visibility, ReceivedMessageReader.OF_CMQ);
-    }
-
-    /** Receives messages and converts them with the given reader. */
+    /** Receives messages and converts them with the given reader; see {@link io.quorummq.core.queue.Broker#receive}. */
     public <D> CompletableFuture<List<D>> receive(
             int max, Duration wait, Duration visibility, ReceivedMessageReader<D> reading) {
         var request =

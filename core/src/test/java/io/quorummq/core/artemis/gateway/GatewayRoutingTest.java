@@ -197,10 +197,10 @@ final class GatewayRoutingTest {
     void connectionsOfAVanishedNodeAreClosed() throws Exception {
         try (var cluster = new GatewayCluster(home).serve();
                 var relayed = new GatewayClient(cluster.follower(), "all").login()) {
-            cluster.leader().closeRelayedFrom("n3");
+            cluster.leader().closeRelayedFrom(0, "n3");
             requireServed(relayed);
 
-            cluster.leader().closeRelayedFrom("n2");
+            cluster.leader().closeRelayedFrom(0, "n2");
 
             relayed.requireClosed();
             until(() -> cluster.engine().server().getConnectionCount() == 0);

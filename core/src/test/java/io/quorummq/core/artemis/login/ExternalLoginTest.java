@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -132,7 +133,9 @@ final class ExternalLoginTest {
         return new DirectoryLogins(
                 settings,
                 new JaasDirectory(
-                        new JaasDomains(configuration, home, imported -> false, imported -> false), settings.timeout()),
+                        new JaasDomains(configuration, home, imported -> false, imported -> false),
+                        settings.timeout(),
+                        InstantSource.system()),
                 () -> JaasDirectory.rolesIn(configuration),
                 id -> Optional.ofNullable(cluster.engine().credentials().get(id)),
                 () -> now,

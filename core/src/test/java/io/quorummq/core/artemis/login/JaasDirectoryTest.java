@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,8 @@ final class JaasDirectoryTest {
                 """.formatted(loginConfig.contains("partners {") ? "partners" : "company"));
         return new JaasDirectory(
                 new JaasDomains(BrokerConfiguration.read(brokerXml, home), home, imported::contains),
-                Duration.ofMillis(300));
+                Duration.ofMillis(300),
+                InstantSource.system());
     }
 
     private static String domain(String name, String modules) {

@@ -155,7 +155,7 @@ final class TokenLoginTest {
     })
     void standardAccessTokenNeedsNoAuthorizedParty(String type, @Nullable String party, boolean isAccepted)
             throws Exception {
-        var request = LoginRequest.ofToken(signed(FIRST, type, claims().claim("azp", party)));
+        var request = new LoginRequest(null, signed(FIRST, type, claims().claim("azp", party)), List.of(), null);
 
         assertThat(catchThrowable(() -> directory("").authenticate(request)) == null)
                 .isEqualTo(isAccepted);
@@ -206,8 +206,8 @@ final class TokenLoginTest {
                         token(FIRST, claims().claim("cnf", Map.of("x5t#256", "abc"))),
                         token(FIRST, claims().claim("cnf", Map.of("x5t#S256", "abc"))),
                         token(FIRST, claims().claim("cnf", Map.of("jkt", "abc"))),
-                        LoginRequest.ofToken(new PlainJWT(claims().build()).serialize()),
-                        LoginRequest.ofToken("password")))
+                        new LoginRequest(null, new PlainJWT(claims().build()).serialize(), List.of(), null),
+                        new LoginRequest(null, "password", List.of(), null)))
                 .noneMatch(request -> failureOf(directory, request).isOutage());
     }
 
@@ -264,7 +264,7 @@ final class TokenLoginTest {
     }
 
     private static LoginRequest token(RSAKey key, JWTClaimsSet.Builder claims) throws JOSEException {
-        return LoginRequest.ofToken(signed(key, "JWT", claims));
+        return new LoginRequest(null, signed(key, "JWT", claims), List.of(), null);
     }
 
     private static String signed(RSAKey key, String type, JWTClaimsSet.Builder claims) throws JOSEException {

@@ -120,7 +120,7 @@ public class QueueKindsTest {
     void purgingQueueKeepsAMessageOnlyWhileItIsLeased() throws Exception {
         var live = engine.gate("live");
         var wait = Duration.ofSeconds(30);
-        var receive = live.receiver().receive(2, wait, Duration.ofHours(1));
+        var receive = live.receiver().receive(2, wait, Duration.ofHours(1), ReceivedMessageReader.OF_CMQ);
         var batch = Stream.of("first", "second", "third")
                 .map(body -> new NewMessage(body, Duration.ZERO))
                 .toList();
@@ -132,7 +132,7 @@ public class QueueKindsTest {
                 .hasMessageContaining("purge-on-no-consumers");
         received.forEach(delivery -> engine.delete("live", delivery));
 
-        var brief = live.receiver().receive(1, wait, Duration.ofMillis(100));
+        var brief = live.receiver().receive(1, wait, Duration.ofMillis(100), ReceivedMessageReader.OF_CMQ);
         engine.sendTo("live", "abandoned", Duration.ZERO);
         assertThat(brief.get()).hasSize(1);
         await().atMost(wait).until(() -> live.getMessageCount() == 0);

@@ -76,7 +76,11 @@ final class LoadSamplerTest {
 
                 assertThat(sampler.busyLogins(TenantName.DEFAULT))
                         .containsExactly(new Group(
-                                TestEngine.CREDENTIAL.secretId(), Optional.empty(), Set.of("sent", "received")));
+                                TestEngine.CREDENTIAL.secretId(),
+                                Optional.empty(),
+                                Set.of("sent", "received"),
+                                Set.of(),
+                                false));
             });
             sampler.sampleRate();
             assertThat(sampler.busyLogins(TenantName.DEFAULT)).isEmpty();

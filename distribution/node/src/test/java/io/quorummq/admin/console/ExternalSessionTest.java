@@ -151,11 +151,6 @@ final class ExternalSessionTest {
         }
 
         @Override
-        public Duration cacheTime() {
-            return Duration.ZERO;
-        }
-
-        @Override
         public boolean handles(LoginRequest request) {
             return true;
         }

@@ -42,18 +42,6 @@ public record ShardSplit(
         founders = List.copyOf(founders);
     }
 
-    /** Creates the manual split of a whole tenant. */
-    public ShardSplit(
-            long number,
-            TenantName tenant,
-            int source,
-            int target,
-            SplitStep step,
-            List<Member> founders,
-            String reason) {
-        this(number, tenant, source, target, step, founders, reason, Optional.empty(), Trigger.MANUAL);
-    }
-
     /** Parses the form that {@link #text} returns, or throws {@link IllegalArgumentException}. */
     public static ShardSplit parse(String text) {
         var words = text.split(" ", WORDS);

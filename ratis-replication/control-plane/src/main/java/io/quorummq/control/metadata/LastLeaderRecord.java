@@ -31,11 +31,6 @@ public record LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, 
     /** The property from which nodes that support feature levels read the journal file size. */
     private static final String JOURNAL_FILE_SIZE = "journal-file-size";
 
-    /** Creates a record without a founding level. */
-    public LastLeaderRecord(String label, BrokerConfigFingerprint behaviour, int level) {
-        this(label, behaviour, level, 0);
-    }
-
     /** Parses a record written by {@link #text} or by the first release. */
     public static LastLeaderRecord of(String text) {
         var properties = new Properties();

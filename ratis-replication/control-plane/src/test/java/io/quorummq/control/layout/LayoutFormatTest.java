@@ -35,7 +35,8 @@ final class LayoutFormatTest {
 
     @Test
     void splitReservesItsShardUntilItIsDoneOrCancelled() {
-        var split = new ShardSplit(1, ACME, 0, 1, SplitStep.COPYING, FOUNDERS, "");
+        var split = new ShardSplit(
+                1, ACME, 0, 1, SplitStep.COPYING, FOUNDERS, "", Optional.empty(), ShardSplit.Trigger.MANUAL);
         var copying = Layout.SINGLE_SHARD.withSplit(split);
         var done = copying.withSplitDone("c0ffee");
         var cancelled = copying.withSplit(split.cancelled("two\nlines with spaces"));

@@ -75,7 +75,7 @@ final class ClusterCredentialsTest {
     @ValueSource(booleans = {true, false})
     void clusterRemembersWhetherItWasUpgraded(boolean isUpgraded) throws IOException {
         if (isUpgraded) {
-            files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 5).text()))
+            files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 5, 0).text()))
                     .join();
         }
 
@@ -195,7 +195,7 @@ final class ClusterCredentialsTest {
     @Test
     void importsUsersIntoTheDataOfTheFirstRelease() throws IOException {
         hasSettings = true;
-        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 1).text()))
+        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 1, 0).text()))
                 .join();
 
         becomeLeader(ADMIN);

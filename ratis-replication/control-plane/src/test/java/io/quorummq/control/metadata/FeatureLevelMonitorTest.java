@@ -134,7 +134,7 @@ final class FeatureLevelMonitorTest {
         next.sync();
 
         assertThat(clusterFiles.text(ClusterFiles.CONFIGURATION).map(LastLeaderRecord::of))
-                .contains(new LastLeaderRecord("n2", BEHAVIOUR, NEW));
+                .contains(new LastLeaderRecord("n2", BEHAVIOUR, NEW, 0));
         assertThat(new ReplicatedFeatureLevel(clusterFiles, NEW).allows(NEW)).isTrue();
     }
 
@@ -181,7 +181,7 @@ final class FeatureLevelMonitorTest {
     /** Writes the leader record with the feature level of the first release. */
     private void beginWithOldFiles() throws IOException {
         var files = new LeaderFiles(leadership.leadership(), leadership.store());
-        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 1).text()))
+        files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeaderRecord("n0", BEHAVIOUR, 1, 0).text()))
                 .join();
     }
 

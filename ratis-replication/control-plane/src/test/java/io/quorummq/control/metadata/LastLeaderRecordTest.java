@@ -11,7 +11,7 @@ final class LastLeaderRecordTest {
     @Test
     void survivesSerializationRoundTrip() {
         for (int level = 1; level <= 3; level++) {
-            var last = new LastLeaderRecord("n3", BEHAVIOUR, level);
+            var last = new LastLeaderRecord("n3", BEHAVIOUR, level, 0);
 
             assertThat(LastLeaderRecord.of(last.text())).isEqualTo(last);
         }
@@ -20,6 +20,6 @@ final class LastLeaderRecordTest {
     @Test
     void parsesFirstReleaseRecordAsLevelOne() {
         assertThat(LastLeaderRecord.of("leader=n3\nhash=0123456789abcdef\njournal-file-bytes=10485760\n"))
-                .isEqualTo(new LastLeaderRecord("n3", BEHAVIOUR, 1));
+                .isEqualTo(new LastLeaderRecord("n3", BEHAVIOUR, 1, 0));
     }
 }

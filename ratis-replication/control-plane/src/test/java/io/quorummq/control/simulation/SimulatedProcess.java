@@ -206,7 +206,7 @@ final class SimulatedProcess {
 
     private Optional<IntFunction<CompletableFuture<Void>>> levelRaiser() {
         return first.shard.serving().filter(leader -> cluster.isUpgraded).map(leader -> level -> {
-            var record = new LastLeaderRecord(node.label(), new BrokerConfigFingerprint("", 0), level);
+            var record = new LastLeaderRecord(node.label(), new BrokerConfigFingerprint("", 0), level, 0);
             try {
                 return leader.files().replace(ClusterFiles.CONFIGURATION, StandardCharsets.UTF_8.encode(record.text()));
             } catch (IOException fenced) {

@@ -120,11 +120,6 @@ public final class Gateway implements AutoCloseable {
                 : client.probe(new Route.Relay(host, port));
     }
 
-    /** Closes the connections that the given node relays to the local engine of shard 0. */
-    public void closeRelayedFrom(String nodeId) {
-        closeRelayedFrom(0, nodeId);
-    }
-
     /**
      * Closes the connections that the given node relays to a shard's local engine, which releases the messages that their
      * clients have prefetched. Meant for a node that has stopped responding, and cheap enough to be called repeatedly.

@@ -72,7 +72,7 @@ final class AutoSplitSimulationTest {
         for (var login = random.nextInt(4); login > 0; login--) {
             var near = Optional.of("q" + random.nextInt(count)).filter(name -> random.nextBoolean());
             var consumed = List.of("q" + random.nextInt(count), "q" + random.nextInt(count));
-            logins.add(new Group("login" + login, near, Set.copyOf(consumed)));
+            logins.add(new Group("login" + login, near, Set.copyOf(consumed), Set.of(), false));
         }
         return new SimulatedShards.Part(tenant, names, logins);
     }

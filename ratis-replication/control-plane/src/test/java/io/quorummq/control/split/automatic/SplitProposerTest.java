@@ -100,12 +100,16 @@ final class SplitProposerTest {
 
     @Test
     void aRangeHasAllOrNoneOfTheNamesOfALoginWithNear() {
-        var home = new Group("home", Optional.empty(), Set.of("q29"));
-        var near = new Group("near", Optional.of("q40"), Set.of("q31", "q95"));
+        var home = new Group("home", Optional.empty(), Set.of("q29"), Set.of(), false);
+        var near = new Group("near", Optional.of("q40"), Set.of("q31", "q95"), Set.of(), false);
 
         assertThat(propose(part(SPREAD, 100, home, near)).description())
                 .isEqualTo("tenant acme (names from q45 to q95)");
-        assertThat(propose(part(SPREAD, 100, home, new Group("near", Optional.of("q60"), Set.of("q70", "q80"))))
+        assertThat(propose(part(
+                                SPREAD,
+                                100,
+                                home,
+                                new Group("near", Optional.of("q60"), Set.of("q70", "q80"), Set.of(), false)))
                         .description())
                 .isEqualTo("tenant acme (names from q50 onward)");
     }
@@ -131,10 +135,10 @@ final class SplitProposerTest {
     void busyNamesMoveOnlyTogetherWithTheirLogin() {
         var names = part(SPREAD, 8).names();
         var all = names.stream().map(NameLoad::name).collect(Collectors.toSet());
-        var shared = List.of(new Group("shared", Optional.empty(), all));
+        var shared = List.of(new Group("shared", Optional.empty(), all, Set.of(), false));
         var separate = List.of(
-                new Group("first", Optional.empty(), Set.of("q00", "q01", "q02", "q03", "q04")),
-                new Group("second", Optional.of("q05"), Set.of("q05", "q06", "q07")));
+                new Group("first", Optional.empty(), Set.of("q00", "q01", "q02", "q03", "q04"), Set.of(), false),
+                new Group("second", Optional.of("q05"), Set.of("q05", "q06", "q07"), Set.of(), false));
 
         for (var measure : Measure.values()) {
             assertThat(propose(measure, new TenantPart(SPREAD, names, List.of(), shared))

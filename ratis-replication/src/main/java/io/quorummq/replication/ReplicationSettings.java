@@ -58,21 +58,7 @@ public record ReplicationSettings(
      */
     public static ReplicationSettings of(Map<String, String> properties, long heapBytes) {
         var read = new PluginProperties(ReplicationPlugin.class, properties);
-        var usual = limitToHeap(RaftSettings.defaults(), heapBytes);
-        var timeout = read.number(
-                "election-timeout-millis", usual.electionTimeoutMin().toMillis(), 50, 60_000);
-        var raft = usual.withElectionTimeouts(Duration.ofMillis(timeout), Duration.ofMillis(2 * timeout))
-                .withLog(
-                        read.number("log-segment-megabytes", usual.segmentBytes() / MEGABYTE, 8, 256) * MEGABYTE,
-                        usual.preallocatedBytes(),
-                        read.integer("kept-checkpoints", usual.keptCheckpoints(), 0, 1_000),
-                        read.number("checkpoint-log-megabytes", usual.checkpointLogBytes() / MEGABYTE, 1, 16_384)
-                                * MEGABYTE)
-                .withFollowerLag(Duration.ofMillis(
-                        read.number("follower-lag-millis", usual.followerLag().toMillis(), 0, 200)))
-                .withThirdCopyWait(Duration.ofMillis(read.number("third-copy-wait-millis", 0, 0, 5000)))
-                .withCheckpointInterval(
-                        read.seconds("checkpoint-interval-seconds", usual.checkpointInterval(), 1, 86_400));
+        var raft = raftOf(read, heapBytes);
         var scrub = read.number("scrub-megabytes-per-second", 4, 0, 10_000) * MEGABYTE;
         var rehearsals = read.integer("rehearsals", 3, 0, 10);
         var port = read.integer("port", 0, 1, PORT_MAX);
@@ -122,9 +108,31 @@ public record ReplicationSettings(
         return port == 0 ? OptionalInt.empty() : OptionalInt.of(port);
     }
 
-    private static RaftSettings limitToHeap(RaftSettings usual, long heapBytes) {
+    private static RaftSettings raftOf(PluginProperties read, long heapBytes) {
+        var defaults = RaftSettings.defaults();
+        var timeout = read.number(
+                "election-timeout-millis", defaults.electionTimeoutMin().toMillis(), 50, 60_000);
+        var usual = defaults.withElectionTimeouts(Duration.ofMillis(timeout), Duration.ofMillis(2 * timeout));
+        var segment = read.number("log-segment-megabytes", usual.segmentBytes() / MEGABYTE, 8, 256);
+        var kept = read.integer("kept-checkpoints", usual.keptCheckpoints(), 0, 1_000);
+        var checkpointLog = read.number("checkpoint-log-megabytes", usual.checkpointLogBytes() / MEGABYTE, 1, 16_384);
+        var followerLag = read.number("follower-lag-millis", usual.followerLag().toMillis(), 0, 200);
+        var thirdCopyWait = read.number("third-copy-wait-millis", 0, 0, 5000);
         var writing = usual.writing();
         var waiting = Math.max(writing.operationBytesMax(), heapBytes / WAITING_SHARE_OF_HEAP);
-        return usual.withWriting(writing.withWaitingBytesMax(Math.min(writing.waitingBytesMax(), waiting)));
+        return new RaftSettings(
+                usual.electionTimeoutMin(),
+                usual.electionTimeoutMax(),
+                usual.requestTimeout(),
+                usual.stepDownWait(),
+                segment * MEGABYTE,
+                usual.preallocatedBytes(),
+                kept,
+                checkpointLog * MEGABYTE,
+                read.seconds("checkpoint-interval-seconds", usual.checkpointInterval(), 1, 86_400),
+                writing.withWaitingBytesMax(Math.min(writing.waitingBytesMax(), waiting)),
+                Duration.ofMillis(followerLag),
+                usual.newMemberSilenceMin(),
+                Duration.ofMillis(thirdCopyWait));
     }
 }

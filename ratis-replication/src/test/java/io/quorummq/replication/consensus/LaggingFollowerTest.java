@@ -31,7 +31,7 @@ final class LaggingFollowerTest {
     @ValueSource(booleans = {false, true})
     void laggingFollowerSyncsRarelyAndCatchesUpWhenAnotherNodeFails(boolean isLeaderLost) throws Exception {
         var tls = new PeerTestCertificateAuthority().filesIn(directory.resolve("tls"));
-        var settings = TestCluster.settings().withFollowerLag(Duration.ofMillis(200));
+        var settings = TestRaftSettings.withFollowerLag(TestCluster.settings(), Duration.ofMillis(200));
         try (var cluster = new TestCluster(
                         directory, 3, settings, Map.of(), node -> null, node -> isLeaderLost ? null : tls)
                 .form()) {

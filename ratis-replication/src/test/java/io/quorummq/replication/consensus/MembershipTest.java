@@ -301,9 +301,9 @@ final class MembershipTest {
     @Test
     void abandonsAdmissionOfUnresponsiveMemberWhileEntriesAreCommitted() throws Exception {
         // Ratis notices the silence by itself only after an election timeout without a commit.
-        var settings = TestCluster.settings()
-                .withElectionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(2))
-                .withNewMemberSilence(Duration.ZERO);
+        var settings = TestRaftSettings.withNewMemberSilence(
+                TestCluster.settings().withElectionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(2)),
+                Duration.ZERO);
         try (var cluster = new TestCluster(directory, 1, settings).form()) {
             var leader = cluster.leader();
             var silent = cluster.joining("n2", null);

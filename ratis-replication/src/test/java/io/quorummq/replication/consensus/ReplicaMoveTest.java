@@ -44,7 +44,8 @@ final class ReplicaMoveTest {
 
     @BeforeEach
     void formGroupWithPurgedLog() throws Exception {
-        replicas = new FileBackedCluster(directory, 3, TestCluster.settings().withNewMemberSilence(STAGING_TIMEOUT));
+        replicas = new FileBackedCluster(
+                directory, 3, TestRaftSettings.withNewMemberSilence(TestCluster.settings(), STAGING_TIMEOUT));
         cluster = replicas.cluster().form();
         replicas.fill(cluster.leader(), 300);
         replicas.assertReplicasIdentical();

@@ -86,7 +86,7 @@ final class ReplicaRepairTest {
 
     @Test
     void nodeOfflineForSecondsReceivesLogAfterSnapshot() throws Exception {
-        var keepsItsLog = TestCluster.settings().withLog(64 << 10, 8 << 10, 1_000, 1L << 30);
+        var keepsItsLog = TestRaftSettings.withLog(TestCluster.settings(), 64 << 10, 8 << 10, 1_000, 1L << 30);
         cluster = replicas.cluster(keepsItsLog).form();
         var leader = cluster.leader();
         replicas.fill(leader, 100);

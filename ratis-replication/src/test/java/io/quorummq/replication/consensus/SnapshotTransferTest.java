@@ -261,7 +261,7 @@ final class SnapshotTransferTest {
     @Test
     void nodeEndingAtStartOfLeaderLogContinuesFromThere() throws Exception {
         // With these settings, only a new term starts a new segment, and no entry before a checkpoint is retained.
-        var settings = TestCluster.settings().withLog(32 << 20, 8 << 10, 0, 1L << 30);
+        var settings = TestRaftSettings.withLog(TestCluster.settings(), 32 << 20, 8 << 10, 0, 1L << 30);
         cluster = replicas.cluster(settings).form();
         var old = cluster.leader();
         var away = cluster.othersThan(old).get(0);

@@ -208,9 +208,12 @@ public final class TestCluster implements AutoCloseable {
 
     /** Returns settings with small log segments and with timeouts that work on a loaded machine. */
     public static RaftSettings settings() {
-        return RaftSettings.defaults()
-                .withElectionTimeouts(Duration.ofMillis(600), Duration.ofMillis(1200))
-                .withLog(64 << 10, 8 << 10, 0, 1L << 30);
+        return TestRaftSettings.withLog(
+                RaftSettings.defaults().withElectionTimeouts(Duration.ofMillis(600), Duration.ofMillis(1200)),
+                64 << 10,
+                8 << 10,
+                0,
+                1L << 30);
     }
 
     /** Returns settings with short timeouts, for a single node that no other node can depose. */

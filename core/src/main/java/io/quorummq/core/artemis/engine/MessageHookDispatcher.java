@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.engine;
 import io.quorummq.core.artemis.PluginSettings;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.plugin.ExtensionProxy;
-import java.lang.reflect.Proxy;
+import io.quorummq.core.reflect.Proxies;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -103,11 +103,8 @@ final class MessageHookDispatcher {
     private static Set<String> namesCalledBy(ActiveMQPluginRunnable<ActiveMQServerMessagePlugin> hook)
             throws ActiveMQException {
         var names = new HashSet<String>();
-        var kind = ActiveMQServerMessagePlugin.class;
-        hook.run(kind.cast(Proxy.newProxyInstance(
-                kind.getClassLoader(),
-                new Class<?>[] {kind},
-                (proxy, method, arguments) -> names.add(method.getName()))));
+        hook.run(Proxies.of(
+                ActiveMQServerMessagePlugin.class, (proxy, method, arguments) -> names.add(method.getName())));
         return names;
     }
 

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.extension;
 
+import io.quorummq.core.reflect.Proxies;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
-import java.util.Objects;
 import org.apache.activemq.artemis.core.postoffice.AddressManager;
 import org.apache.activemq.artemis.core.postoffice.PostOffice;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +27,8 @@ public final class AddressLookups {
         var next = postOffice.getAddressManager();
         InvocationHandler lookup = (proxy, method, arguments) -> {
             var result = interceptor.before(method.getName(), arguments == null ? null : arguments[0]);
-            try {
-                return result != null ? result : method.invoke(next, arguments);
-            } catch (InvocationTargetException e) {
-                throw Objects.requireNonNull(e.getCause());
-            }
+            return result != null ? result : Proxies.forward(method, next, arguments);
         };
-        ArtemisFields.ADDRESS_MANAGER.set(
-                postOffice,
-                Proxy.newProxyInstance(
-                        AddressManager.class.getClassLoader(), new Class<?>[] {AddressManager.class}, lookup));
+        ArtemisFields.ADDRESS_MANAGER.set(postOffice, Proxies.of(AddressManager.class, lookup));
     }
 }

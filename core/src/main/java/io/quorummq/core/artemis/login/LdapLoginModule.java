@@ -1,16 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.login;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import io.quorummq.core.reflect.Proxies;
 import javax.naming.CompositeName;
 import javax.naming.NamingEnumeration;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.SearchResult;
 import org.apache.activemq.artemis.spi.core.security.jaas.LDAPLoginModule;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Extends Artemis' {@code LDAPLoginModule} for users whose distinguished name has a slash or a quotation mark. JNDI takes
@@ -26,18 +22,18 @@ final class LdapLoginModule extends LDAPLoginModule {
     }
 
     private static DirContext withDistinguishedNames(DirContext directory) {
-        return proxy(DirContext.class, (self, method, arguments) -> {
+        return Proxies.of(DirContext.class, (self, method, arguments) -> {
             if (method.getName().equals("getAttributes") && arguments[0] instanceof String name) {
                 arguments[0] = new CompositeName().add(name).toString();
             }
-            var result = call(directory, method, arguments);
+            var result = Proxies.forward(method, directory, arguments);
             return result instanceof NamingEnumeration<?> found ? withDistinguishedNames(found) : result;
         });
     }
 
     private static NamingEnumeration<?> withDistinguishedNames(NamingEnumeration<?> results) {
-        return proxy(NamingEnumeration.class, (self, method, arguments) -> {
-            var result = call(results, method, arguments);
+        return Proxies.of(NamingEnumeration.class, (self, method, arguments) -> {
+            var result = Proxies.forward(method, results, arguments);
             if (result instanceof SearchResult entry
                     && entry.isRelative()
                     && !entry.getName().isEmpty()) {
@@ -45,18 +41,5 @@ final class LdapLoginModule extends LDAPLoginModule {
             }
             return result;
         });
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(
-                Proxy.newProxyInstance(LdapLoginModule.class.getClassLoader(), new Class<?>[] {type}, handler));
-    }
-
-    private static @Nullable Object call(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getTargetException();
-        }
     }
 }

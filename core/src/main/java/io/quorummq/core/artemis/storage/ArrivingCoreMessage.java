@@ -3,15 +3,10 @@ package io.quorummq.core.artemis.storage;
 
 import io.quorummq.core.artemis.extension.DiscardedBody;
 import io.quorummq.core.artemis.storage.upload.Upload;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.Objects;
+import io.quorummq.core.reflect.Proxies;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.client.impl.ClientLargeMessageInternal;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stands between a large core message and the code in Artemis that receives its chunks. The class of the message is final, so
@@ -31,7 +26,7 @@ final class ArrivingCoreMessage {
 
     /** A client learns of an error only after its last chunk, so those that follow a rejection are discarded. */
     private static LargeServerMessage uploaded(LargeServerMessage message, Upload upload) {
-        return proxy(LargeServerMessage.class, (proxy, method, arguments) -> {
+        return Proxies.of(LargeServerMessage.class, (proxy, method, arguments) -> {
             if (method.getName().equals("addBytes") && arguments[0] instanceof byte[] chunk) {
                 upload.append(chunk.length, () -> message.addBytes(chunk));
                 return null;
@@ -41,7 +36,7 @@ final class ArrivingCoreMessage {
             } else if (method.getName().equals("deleteFile")) {
                 upload.abandon("its session has closed");
             }
-            return invoke(method, message, arguments);
+            return Proxies.forward(method, message, arguments);
         });
     }
 
@@ -56,27 +51,14 @@ final class ArrivingCoreMessage {
 
     /** Core federation routes a copy of what it has fetched, and never deletes the original. So that is the copy. */
     private static LargeServerMessage fetched(LargeServerMessage message) {
-        var original = proxy(
+        var original = Proxies.of(
                 Message.class,
                 (proxy, method, arguments) -> method.getName().equals("copy")
                         ? message.toMessage()
-                        : invoke(method, message.toMessage(), arguments));
-        return proxy(
+                        : Proxies.forward(method, message.toMessage(), arguments));
+        return Proxies.of(
                 LargeServerMessage.class,
                 (proxy, method, arguments) ->
-                        method.getName().equals("toMessage") ? original : invoke(method, message, arguments));
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-    }
-
-    private static @Nullable Object invoke(Method method, Object target, Object @Nullable [] arguments)
-            throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw Objects.requireNonNull(e.getCause());
-        }
+                        method.getName().equals("toMessage") ? original : Proxies.forward(method, message, arguments));
     }
 }

@@ -3,11 +3,9 @@ package io.quorummq.core.artemis.storage;
 
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.queue.UnreadableKind;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import io.quorummq.core.reflect.Proxies;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -56,19 +54,13 @@ public class SettingsCheckingStorageManager extends EngineStorageManager {
             List<QueueBindingInfo> queues, List<GroupingInfo> groups, List<AddressBindingInfo> addresses)
             throws Exception {
         var journal = bindingsJournal;
-        bindingsJournal = (Journal) Proxy.newProxyInstance(
-                Journal.class.getClassLoader(), new Class<?>[] {Journal.class}, (proxy, method, arguments) -> {
-                    try {
-                        var result = method.invoke(journal, arguments);
-                        if (method.getName().equals("load")
-                                && arguments[0] instanceof SparseArrayLinkedList<?> records) {
-                            records.remove(record -> withholds((RecordInfo) record));
-                        }
-                        return result;
-                    } catch (InvocationTargetException e) {
-                        throw Objects.requireNonNull(e.getCause());
-                    }
-                });
+        bindingsJournal = Proxies.of(Journal.class, (proxy, method, arguments) -> {
+            var result = Proxies.forward(method, journal, arguments);
+            if (method.getName().equals("load") && arguments[0] instanceof SparseArrayLinkedList<?> records) {
+                records.remove(record -> withholds((RecordInfo) record));
+            }
+            return result;
+        });
         try {
             return super.loadBindingJournal(queues, groups, addresses);
         } finally {

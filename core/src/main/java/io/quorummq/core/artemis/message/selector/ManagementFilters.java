@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.selector;
 
+import io.quorummq.core.reflect.Proxies;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -52,8 +51,7 @@ public final class ManagementFilters implements InvocationHandler {
             return control;
         }
         Class<?> type = control instanceof QueueControl ? QueueControl.class : ActiveMQServerControl.class;
-        return Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, new ManagementFilters(control, limit));
+        return Proxies.of(type, new ManagementFilters(control, limit));
     }
 
     /** Returns the filter of the operation that this thread is executing, if the expression stands for it. */
@@ -78,9 +76,7 @@ public final class ManagementFilters implements InvocationHandler {
                 }
             }
             checkStoredFilter(texts);
-            return operation.invoke(control, arguments);
-        } catch (InvocationTargetException e) {
-            throw Objects.requireNonNull(e.getCause());
+            return Proxies.forward(operation, control, arguments);
         } finally {
             CURRENT.remove();
         }

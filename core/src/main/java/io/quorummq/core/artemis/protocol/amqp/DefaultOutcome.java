@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.amqp;
 
-import java.lang.reflect.Proxy;
+import io.quorummq.core.reflect.Proxies;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.qpid.proton.amqp.messaging.Received;
@@ -49,13 +49,10 @@ final class DefaultOutcome {
 
     /** Proton offers no way to set the remote state, and Artemis takes the outcome only from there. */
     private static Delivery settledWith(Delivery delivery, DeliveryState outcome) {
-        return (Delivery) Proxy.newProxyInstance(
-                Delivery.class.getClassLoader(),
-                new Class<?>[] {Delivery.class},
-                (proxy, method, arguments) -> switch (method.getName()) {
-                    case "getRemoteState" -> outcome;
-                    case "remotelySettled" -> true;
-                    default -> method.invoke(delivery, arguments);
-                });
+        return Proxies.of(Delivery.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "getRemoteState" -> outcome;
+            case "remotelySettled" -> true;
+            default -> method.invoke(delivery, arguments);
+        });
     }
 }

@@ -7,10 +7,7 @@ import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.routing.Routing;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import io.quorummq.core.reflect.Proxies;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -26,7 +23,6 @@ import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.impl.DivertImpl;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBindingPlugin;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,19 +38,19 @@ public record DivertCopyPlugin(ActiveMQServer server) implements ActiveMQServerB
     public void beforeAddBinding(Binding binding) {
         if (binding instanceof DivertBinding bound && bound.getDivert() instanceof DivertImpl divert) {
             var notifications = server.getExecutorFactory().getExecutor();
-            ArtemisFields.BINDING_DIVERT.set(bound, proxy(Divert.class, (proxy, method, arguments) -> {
+            ArtemisFields.BINDING_DIVERT.set(bound, Proxies.of(Divert.class, (proxy, method, arguments) -> {
                 // Only the methods that route have these parameters.
                 if (arguments == null
                         || !(arguments[0] instanceof Message message)
                         || !(arguments[1] instanceof RoutingContext context)) {
-                    return invoke(method, divert, arguments);
+                    return Proxies.forward(method, divert, arguments);
                 }
                 // A divert to the message's own address routes it without a copy.
                 if (message.isLargeMessage() && !forwardsTo(divert, context.getAddress(message))) {
                     MessageCopier.requireSpace(message);
                     arguments[0] = message instanceof AMQPLargeMessage ? withCopier(message) : message;
                 }
-                return invoke(
+                return Proxies.forward(
                         method,
                         withRouter(divert, MessageRouter.of(server).routingOf(message, context), notifications),
                         arguments);
@@ -64,7 +60,7 @@ public record DivertCopyPlugin(ActiveMQServer server) implements ActiveMQServerB
 
     /** Returns an equal divert for one message. Routing a copy is all that a divert asks of its post office. */
     private Divert withRouter(Divert divert, Routing original, Executor notifications) {
-        var router = proxy(PostOffice.class, (proxy, route, arguments) -> {
+        var router = Proxies.of(PostOffice.class, (proxy, route, arguments) -> {
             var copy = (Message) arguments[0];
             var context = (RoutingContext) arguments[1];
             if (Thread.holdsLock(server.getPostOffice().getNotificationLock())) {
@@ -110,23 +106,10 @@ public record DivertCopyPlugin(ActiveMQServer server) implements ActiveMQServerB
     }
 
     private static Message withCopier(Message original) {
-        return proxy(
+        return Proxies.of(
                 Message.class,
                 (proxy, method, arguments) -> method.getName().equals("copy") && arguments != null
                         ? MessageCopier.copy(original, (long) arguments[0])
-                        : invoke(method, original, arguments));
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-    }
-
-    private static @Nullable Object invoke(Method method, Object target, Object @Nullable [] arguments)
-            throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getTargetException();
-        }
+                        : Proxies.forward(method, original, arguments));
     }
 }

@@ -75,12 +75,10 @@ final class AdminAccess {
     /** Returns the problem for the failure of an operation, and throws it again if it is a bug. */
     static Problem problemOf(Throwable thrown) {
         var failure = FutureFailure.cause(thrown);
-        if (failure instanceof Problem problem) {
-            return problem;
-        }
-        if (failure instanceof CredentialException) {
-            return ProblemType.INVALID_REQUEST.because(String.valueOf(failure.getMessage()));
-        }
-        throw new CompletionException(failure);
+        return switch (failure) {
+            case Problem problem -> problem;
+            case CredentialException _ -> ProblemType.INVALID_REQUEST.because(String.valueOf(failure.getMessage()));
+            default -> throw new CompletionException(failure);
+        };
     }
 }

@@ -17,15 +17,12 @@ public final class Locate implements Action {
     private static final String FOUND = "found";
 
     public static Map<String, String> parameters(Route.Holder wanted) {
-        if (wanted instanceof Route.ConnectionHolder connection) {
-            return Map.of("connectionId", connection.id());
-        }
-        if (wanted instanceof Route.NamedQueue queue) {
-            return Map.of("qualifiedQueue", queue.name());
-        }
-        return wanted instanceof Route.MoveHolder move
-                ? Map.of("moveId", move.id())
-                : Map.of("queueName", wanted.firstStop().orElseThrow());
+        return switch (wanted) {
+            case Route.ConnectionHolder connection -> Map.of("connectionId", connection.id());
+            case Route.NamedQueue queue -> Map.of("qualifiedQueue", queue.name());
+            case Route.MoveHolder move -> Map.of("moveId", move.id());
+            default -> Map.of("queueName", wanted.firstStop().orElseThrow());
+        };
     }
 
     @Override

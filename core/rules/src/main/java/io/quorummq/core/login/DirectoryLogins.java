@@ -199,17 +199,14 @@ public final class DirectoryLogins implements ExternalLogins, AutoCloseable {
     private LoginResult resultOfFailure(Throwable failure) {
         var cause = FutureFailure.cause(failure);
         var reason = String.valueOf(cause.getMessage());
-        if (cause instanceof DirectoryException directoryFailure) {
-            return directoryFailure.isOutage() ? new LoginResult.Unavailable(reason) : new LoginResult.Rejected(reason);
-        }
-        if (cause instanceof CredentialException) {
-            return new LoginResult.Rejected(reason);
-        }
-        return new LoginResult.Unavailable(
-                cause instanceof TimeoutException
-                        ? "the login modules did not respond within "
-                                + settings.timeout().toSeconds() + " s"
-                        : cause.toString());
+        return switch (cause) {
+            case DirectoryException outage when outage.isOutage() -> new LoginResult.Unavailable(reason);
+            case DirectoryException _, CredentialException _ -> new LoginResult.Rejected(reason);
+            case TimeoutException _ ->
+                new LoginResult.Unavailable("the login modules did not respond within "
+                        + settings.timeout().toSeconds() + " s");
+            default -> new LoginResult.Unavailable(cause.toString());
+        };
     }
 
     private void record(String key, LoginResult result, String from) {

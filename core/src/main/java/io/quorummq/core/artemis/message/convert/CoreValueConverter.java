@@ -40,26 +40,16 @@ public final class CoreValueConverter {
 
     @SuppressWarnings("JavaUtilDate") // proton-j decodes timestamps as java.util.Date.
     public static @Nullable Object of(@Nullable Object value) {
-        if (value == null
-                || value instanceof String
-                || value instanceof Boolean
-                || value instanceof Character
-                || value instanceof byte[]) {
-            return value;
-        }
-        if (value instanceof EncodedValue encoded) {
-            return of(encoded.decoded());
-        }
-        if (value instanceof Number number) {
-            return number(number);
-        }
-        if (value instanceof Date date) {
-            return date.getTime();
-        }
-        if (value instanceof Binary binary) {
-            return bytes(binary);
-        }
-        return value instanceof UUID || value instanceof Symbol ? value.toString() : JsonValueRenderer.of(value);
+        return switch (value) {
+            case null -> null;
+            case String _, Boolean _, Character _, byte[] _ -> value;
+            case EncodedValue encoded -> of(encoded.decoded());
+            case Number number -> number(number);
+            case Date date -> date.getTime();
+            case Binary binary -> bytes(binary);
+            case UUID _, Symbol _ -> value.toString();
+            default -> JsonValueRenderer.of(value);
+        };
     }
 
     static byte[] bytes(Binary binary) {
@@ -73,21 +63,16 @@ public final class CoreValueConverter {
      * type otherwise.
      */
     private static Object number(Number number) {
-        if (number instanceof UnsignedByte small) {
-            return fits(small.byteValue() >= 0, small.byteValue(), small.shortValue());
-        }
-        if (number instanceof UnsignedShort small) {
-            return fits(small.shortValue() >= 0, small.shortValue(), small.intValue());
-        }
-        if (number instanceof UnsignedInteger whole) {
-            return fits(whole.intValue() >= 0, whole.intValue(), whole.longValue());
-        }
-        if (number instanceof UnsignedLong whole) {
-            return fits(whole.longValue() >= 0, whole.longValue(), whole.toString());
-        }
-        return AmqpDecimals.of(number)
-                .<Object>map(BigDecimal::doubleValue)
-                .orElse(isKnown(number) ? number : Double.NaN);
+        return switch (number) {
+            case UnsignedByte small -> fits(small.byteValue() >= 0, small.byteValue(), small.shortValue());
+            case UnsignedShort small -> fits(small.shortValue() >= 0, small.shortValue(), small.intValue());
+            case UnsignedInteger whole -> fits(whole.intValue() >= 0, whole.intValue(), whole.longValue());
+            case UnsignedLong whole -> fits(whole.longValue() >= 0, whole.longValue(), whole.toString());
+            default ->
+                AmqpDecimals.of(number)
+                        .<Object>map(BigDecimal::doubleValue)
+                        .orElse(isKnown(number) ? number : Double.NaN);
+        };
     }
 
     private static Object fits(boolean does, Object narrow, Object wide) {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.admin;
 
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
-import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ListingReport;
 import io.quorummq.cli.output.Terminal;
 import java.util.Map;
@@ -19,9 +19,7 @@ import picocli.CommandLine.Parameters;
         name = "connections",
         mixinStandardHelpOptions = true,
         description = "List client connections of JMS, AMQP and other messaging protocols, or close one.")
-public final class ConnectionsCommand extends CliCommand implements Callable<Integer> {
-    @Mixin
-    private CmqCommandSupport commands;
+public final class ConnectionsCommand extends CmqCommand implements Callable<Integer> {
 
     @Mixin
     private ListOptions list = new ListOptions();
@@ -40,7 +38,7 @@ public final class ConnectionsCommand extends CliCommand implements Callable<Int
 
     /** Creates the command, which calls the node selected by the given options. */
     public ConnectionsCommand(CmqCommandSupport commands) {
-        this.commands = commands;
+        super(commands);
     }
 
     @Override

@@ -3,9 +3,9 @@ package io.quorummq.cli.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.StdinBodyReader;
-import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.RiskConfirmation;
 import io.quorummq.cli.output.Terminal;
@@ -46,16 +46,13 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "Export and import tenants, queues, topics, subscriptions and users, without messages.")
-public final class DefinitionsCommand extends CliCommand implements Runnable {
+public final class DefinitionsCommand extends CmqCommand implements Runnable {
     private static final int FILE_BYTES_MAX = 64 << 20;
 
     private final ClusterConnector connector;
     private final InputStream input;
     private final SecureRandom random;
     private final ConfirmationPrompt consent;
-
-    @Mixin
-    private CmqCommandSupport commands;
 
     /**
      * Creates the command. It manages users through the connector and generates the keys of new users from the random
@@ -67,8 +64,8 @@ public final class DefinitionsCommand extends CliCommand implements Runnable {
             InputStream input,
             SecureRandom random,
             ConfirmationPrompt consent) {
+        super(commands);
         this.consent = consent;
-        this.commands = commands;
         this.connector = connector;
         this.input = input;
         this.random = random;

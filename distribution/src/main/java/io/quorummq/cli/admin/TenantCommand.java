@@ -3,9 +3,9 @@ package io.quorummq.cli.admin;
 
 import io.quorummq.cli.client.AttributeParser;
 import io.quorummq.cli.client.AttributePrinter;
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
-import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.ListingReport;
 import io.quorummq.cmqclient.PagedListAction;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, show, create, limit and delete tenants of a running node.")
-public final class TenantCommand extends CliCommand implements Runnable {
+public final class TenantCommand extends CmqCommand implements Runnable {
     private static final String LIMITS =
             "Quotas: maxQps, maxBps, maxQueues, maxTopics, maxSubscriptions, maxConnections,"
                     + " maxLeased, maxDelayed; each takes a number or none";
@@ -36,11 +36,8 @@ public final class TenantCommand extends CliCommand implements Runnable {
     private static final AttributeParser CHANGES = new AttributeParser(
             "a tenant", Stream.concat(QUOTAS.stream(), Stream.of("spread")).toList(), List.of());
 
-    @Mixin
-    private CmqCommandSupport commands;
-
     public TenantCommand(CmqCommandSupport commands) {
-        this.commands = commands;
+        super(commands);
     }
 
     @Override

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.Units;
-import io.quorummq.cli.output.CliCommand;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,13 +19,11 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "Extend the lease of a received message, or release, dead-letter or delete it.")
-public final class MessageCommand extends CliCommand implements Runnable {
-    @Mixin
-    private CmqCommandSupport commands;
+public final class MessageCommand extends CmqCommand implements Runnable {
 
     /** Creates the command with the options that all its subcommands share. */
     public MessageCommand(CmqCommandSupport commands) {
-        this.commands = commands;
+        super(commands);
     }
 
     @Override

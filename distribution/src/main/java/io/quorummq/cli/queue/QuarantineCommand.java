@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.PositiveIntConverter;
-import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.Terminal;
@@ -38,17 +38,14 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, export, retry and discard the messages of a queue that cannot be read.")
-public final class QuarantineCommand extends CliCommand implements Runnable {
+public final class QuarantineCommand extends CmqCommand implements Runnable {
     private static final String QUEUE = "Queue name, as shown by 'cluster status'";
     private static final int PAGE_MESSAGES_MAX = 100;
 
     private final ConfirmationPrompt consent;
 
-    @Mixin
-    private CmqCommandSupport commands;
-
     public QuarantineCommand(CmqCommandSupport commands, ConfirmationPrompt consent) {
-        this.commands = commands;
+        super(commands);
         this.consent = consent;
     }
 

@@ -2,12 +2,12 @@
 package io.quorummq.cli.queue;
 
 import io.quorummq.cli.client.AttributePrinter;
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.DeletionConfirmation;
 import io.quorummq.cli.client.ListOptions;
 import io.quorummq.cli.option.NonBlankConverter;
 import io.quorummq.cli.option.PointInTime;
-import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.ListingReport;
@@ -31,14 +31,11 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List and change queues of a running node; browse, move and purge their messages.")
-public final class QueueCommand extends CliCommand implements Runnable {
+public final class QueueCommand extends CmqCommand implements Runnable {
     private static final String ATTRIBUTES =
             "Attributes: retentionSeconds, maxMessages, maxMessageBytes, visibilityTimeout, waitSeconds, rewindSeconds, trace,"
                     + " orderedGroups, ackTimeoutSeconds, deadLetterPolicy, or their CMQ names; values may have units, as in 7d"
                     + " or 1MB, and the value none removes an attribute";
-
-    @Mixin
-    private CmqCommandSupport commands;
 
     private final ConfirmationPrompt consent;
 
@@ -48,7 +45,7 @@ public final class QueueCommand extends CliCommand implements Runnable {
     }
 
     public QueueCommand(CmqCommandSupport commands, ConfirmationPrompt consent) {
-        this.commands = commands;
+        super(commands);
         this.consent = consent;
     }
 

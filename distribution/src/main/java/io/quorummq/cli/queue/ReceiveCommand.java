@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.Units;
-import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
@@ -36,15 +36,12 @@ import picocli.CommandLine.Parameters;
             "Without --delete, a message stays leased until its visibility timeout expires, and can then be received"
                     + " again. Each receive counts as a delivery attempt. The 'message' commands extend or end the lease."
         })
-public final class ReceiveCommand extends CliCommand implements Callable<Integer> {
+public final class ReceiveCommand extends CmqCommand implements Callable<Integer> {
     private static final int BATCH = 16;
     private static final int WAIT_SECONDS_MAX = 30;
     private static final int FOLLOW_WAIT_SECONDS = 20;
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     private static final int MESSAGES_MAX = 1_000_000;
-
-    @Mixin
-    private CmqCommandSupport commands;
 
     @Parameters(paramLabel = "QUEUE", description = "Queue name")
     private String queue = "";
@@ -85,7 +82,7 @@ public final class ReceiveCommand extends CliCommand implements Callable<Integer
 
     /** Creates the command with the options shared by all commands that call the CMQ API. */
     public ReceiveCommand(CmqCommandSupport commands, PrintStream standardOutput) {
-        this.commands = commands;
+        super(commands);
         this.output = new ReceiveOutput(standardOutput);
     }
 

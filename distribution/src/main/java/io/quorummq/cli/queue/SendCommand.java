@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.MessageOptions;
 import io.quorummq.cli.option.StdinBodyReader;
 import io.quorummq.cli.option.Units;
-import io.quorummq.cli.output.CliCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -21,11 +21,8 @@ import picocli.CommandLine.Parameters;
         name = "send",
         mixinStandardHelpOptions = true,
         description = "Send a message to a queue of a running node and print its ID.")
-public final class SendCommand extends CliCommand implements Callable<Integer> {
+public final class SendCommand extends CmqCommand implements Callable<Integer> {
     private final StdinBodyReader piped;
-
-    @Mixin
-    private CmqCommandSupport commands;
 
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name")
     private String queue = "";
@@ -54,7 +51,7 @@ public final class SendCommand extends CliCommand implements Callable<Integer> {
 
     /** Creates the command, which reads the body from the input if none is given as an argument. */
     public SendCommand(CmqCommandSupport commands, InputStream input) {
-        this.commands = commands;
+        super(commands);
         this.piped = new StdinBodyReader(input);
     }
 

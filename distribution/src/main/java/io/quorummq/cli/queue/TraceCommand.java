@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.PointInTime;
-import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.core.LineSanitizer;
@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,13 +29,10 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description =
                 "Show the trace events of one message, or of all messages, of a queue or topic that has" + " trace=1.")
-public final class TraceCommand extends CliCommand implements Callable<Integer> {
+public final class TraceCommand extends CmqCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     private static final int LINE_MAX = 1000;
-
-    @Mixin
-    private CmqCommandSupport commands;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Queue name, or topic name with --topic")
     private String name = "";
@@ -62,7 +58,7 @@ public final class TraceCommand extends CliCommand implements Callable<Integer> 
 
     /** Creates the command, which calls the node selected by the given options. */
     public TraceCommand(CmqCommandSupport commands) {
-        this.commands = commands;
+        super(commands);
     }
 
     @Override

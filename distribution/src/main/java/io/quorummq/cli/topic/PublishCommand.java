@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.topic;
 
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.MessageOptions;
 import io.quorummq.cli.option.StdinBodyReader;
-import io.quorummq.cli.output.CliCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -24,11 +24,8 @@ import picocli.CommandLine.Parameters;
         name = "publish",
         mixinStandardHelpOptions = true,
         description = "Publish messages atomically to a topic of a running node and print their IDs.")
-public final class PublishCommand extends CliCommand implements Callable<Integer> {
+public final class PublishCommand extends CmqCommand implements Callable<Integer> {
     private final StdinBodyReader piped;
-
-    @Mixin
-    private CmqCommandSupport commands;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name")
     private String topic = "";
@@ -63,7 +60,7 @@ public final class PublishCommand extends CliCommand implements Callable<Integer
 
     /** Creates the command, which reads a body from the input if none is given as an argument. */
     public PublishCommand(CmqCommandSupport commands, InputStream input) {
-        this.commands = commands;
+        super(commands);
         this.piped = new StdinBodyReader(input);
     }
 

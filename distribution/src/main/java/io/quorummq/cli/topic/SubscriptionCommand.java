@@ -3,9 +3,9 @@ package io.quorummq.cli.topic;
 
 import io.quorummq.cli.client.AttributeParser;
 import io.quorummq.cli.client.AttributePrinter;
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.DeletionConfirmation;
-import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cmqclient.PagedListAction;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, show, create, change, retry and delete subscriptions to topics of a running node.")
-public final class SubscriptionCommand extends CliCommand implements Runnable {
+public final class SubscriptionCommand extends CmqCommand implements Runnable {
 
     private static final List<String> LISTS = List.of("filterTag", "bindingKey");
     private static final List<String> NAMES = List.of(
@@ -54,9 +54,6 @@ public final class SubscriptionCommand extends CliCommand implements Runnable {
                     + " SIMPLIFIED, CLOUDEVENTS_BINARY, CLOUDEVENTS_STRUCTURED), deadLetterQueueName and"
                     + " signatureKey (none removes either), ordered and includeMetadata (0 or 1)";
 
-    @Mixin
-    private CmqCommandSupport commands;
-
     private final ConfirmationPrompt consent;
 
     /** Creates the command with the options that all its subcommands share. */
@@ -65,8 +62,8 @@ public final class SubscriptionCommand extends CliCommand implements Runnable {
     }
 
     public SubscriptionCommand(CmqCommandSupport commands, ConfirmationPrompt consent) {
+        super(commands);
         this.consent = consent;
-        this.commands = commands;
     }
 
     @Override

@@ -3,9 +3,9 @@ package io.quorummq.cli.topic;
 
 import io.quorummq.cli.client.AttributeParser;
 import io.quorummq.cli.client.AttributePrinter;
+import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
-import io.quorummq.cli.output.CliCommand;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.ListingReport;
 import java.util.HashMap;
@@ -24,16 +24,13 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, show, create, change and delete topics of a running node.")
-public final class TopicCommand extends CliCommand implements Runnable {
+public final class TopicCommand extends CmqCommand implements Runnable {
     private static final AttributeParser ATTRIBUTES =
             new AttributeParser("a topic", List.of("maxMsgSize", "filterType", "trace"), List.of());
 
-    @Mixin
-    private CmqCommandSupport commands;
-
     /** Creates the command with the options that all its subcommands share. */
     public TopicCommand(CmqCommandSupport commands) {
-        this.commands = commands;
+        super(commands);
     }
 
     @Override

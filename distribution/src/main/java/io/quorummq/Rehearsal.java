@@ -122,7 +122,8 @@ public final class Rehearsal {
 
         @Override
         public CompletableFuture<byte[]> call(byte[] request) {
-            var replica = new ReplicaStatus("n1", "", HOST, ReplicaStatus.LEADER, 1, 1, 0, 0, 0.0, ReplicaStatus.OK, 1);
+            var replica =
+                    new ReplicaStatus("n1", "", HOST, ReplicaStatus.LEADER, 1, 1, 0, 0, 0.0, ReplicaStatus.OK, 1, null);
             return CompletableFuture.completedFuture(JsonCodec.bytes(
                     new ClusterStatus("", List.of(new ShardStatus("0", "n1", 1, List.of(replica))), List.of(), 1)));
         }

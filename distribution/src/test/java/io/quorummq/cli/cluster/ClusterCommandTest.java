@@ -120,8 +120,8 @@ final class ClusterCommandTest {
             """)
     void statusShowsWhetherDowngradeIsPossible(String leader, int inForce, int ofFirst, int ofSecond, String words) {
         var replicas = List.of(
-                new ReplicaStatus("n1", "u", "h:1", "leader", 5, 6, 0, 0, null, "ok", ofFirst),
-                new ReplicaStatus("n2", "v", "h:2", "follower", 5, 6, 0, 0, null, "ok", ofSecond));
+                new ReplicaStatus("n1", "u", "h:1", "leader", 5, 6, 0, 0, null, "ok", ofFirst, null),
+                new ReplicaStatus("n2", "v", "h:2", "follower", 5, 6, 0, 0, null, "ok", ofSecond, null));
         var status = new ClusterStatus("c", List.of(new ShardStatus("0", leader, 7, replicas)), List.of(), inForce);
         nodes.at(N1, request -> JsonCodec.bytes(status));
 
@@ -423,11 +423,12 @@ final class ClusterCommandTest {
 
     private static ReplicaStatus replica(String id, String role, long lag) {
         return new ReplicaStatus(
-                id, "u", "h:1", role, 5, 6, lag, ClusterStatus.UNKNOWN, 0.04, "ok", id.equals("n1") ? 2 : 1);
+                id, "u", "h:1", role, 5, 6, lag, ClusterStatus.UNKNOWN, 0.04, "ok", id.equals("n1") ? 2 : 1, null);
     }
 
     private static ReplicaStatus joined(String role, long lag, String state) {
-        return new ReplicaStatus("n2", NEW.toString(), "h:1", role, 5, 6, lag, ClusterStatus.UNKNOWN, null, state, 1);
+        return new ReplicaStatus(
+                "n2", NEW.toString(), "h:1", role, 5, 6, lag, ClusterStatus.UNKNOWN, null, state, 1, null);
     }
 
     private int run(String... arguments) {

@@ -101,6 +101,7 @@ final class StopCheckTest {
                 0,
                 null,
                 "ok",
-                4);
+                4,
+                null);
     }
 }

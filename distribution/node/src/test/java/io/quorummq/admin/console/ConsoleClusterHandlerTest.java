@@ -97,6 +97,6 @@ final class ConsoleClusterHandlerTest {
     }
 
     private static ReplicaStatus replica(String node, String role) {
-        return new ReplicaStatus(node, "u", "h:1", role, 5, 5, 0, 0, null, "ok", 4);
+        return new ReplicaStatus(node, "u", "h:1", role, 5, 5, 0, 0, null, "ok", 4, null);
     }
 }

@@ -115,34 +115,6 @@ public record ClusterStatus(
         /** The largest lag that counts as up to date. Under load, some entries are always in flight. */
         private static final long LAG_ENTRIES_MAX = 200;
 
-        /** Creates a status without information about the node's machine. */
-        public ReplicaStatus(
-                String id,
-                String uuid,
-                String address,
-                String role,
-                long applied,
-                long fsynced,
-                long lagEntries,
-                long lagBytes,
-                @Nullable Double clockAheadSeconds,
-                String state,
-                int level) {
-            this(
-                    id,
-                    uuid,
-                    address,
-                    role,
-                    applied,
-                    fsynced,
-                    lagEntries,
-                    lagBytes,
-                    clockAheadSeconds,
-                    state,
-                    level,
-                    null);
-        }
-
         /** The members of the machine are beside those of the replica. */
         @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
         static ReplicaStatus of(JsonNode json) {

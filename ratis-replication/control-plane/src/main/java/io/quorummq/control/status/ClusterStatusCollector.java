@@ -92,7 +92,8 @@ public final class ClusterStatusCollector {
                 ClusterStatus.UNKNOWN,
                 null,
                 "does not answer: " + cause.getMessage(),
-                ClusterFeatureLevels.UNKNOWN);
+                ClusterFeatureLevels.UNKNOWN,
+                null);
         return new ClusterStatus(
                 cluster.toString(),
                 List.of(new ShardStatus(shard, null, 0, List.of(replica))),
@@ -131,7 +132,8 @@ public final class ClusterStatusCollector {
                 ClusterStatus.UNKNOWN,
                 null,
                 record.state() == AdmissionRecord.State.OPEN ? "admitted; start it" : "catching up",
-                ClusterFeatureLevels.UNKNOWN);
+                ClusterFeatureLevels.UNKNOWN,
+                null);
     }
 
     /** Computes each replica's lag relative to the replica with the highest fsynced index. */

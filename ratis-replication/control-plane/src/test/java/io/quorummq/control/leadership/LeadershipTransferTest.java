@@ -82,7 +82,8 @@ final class LeadershipTransferTest {
                 0,
                 0.0,
                 state,
-                1);
+                1,
+                null);
         answers.add(JsonCodec.bytes(
                 new ClusterStatus("c", List.of(new ShardStatus("0", leader, 3, List.of(replica))), List.of(), 1)));
     }

@@ -217,7 +217,7 @@ final class FeatureLevelMonitorTest {
         for (var able : nodes) {
             var label = "n" + (replicas.size() + 1);
             var role = replicas.isEmpty() ? ReplicaStatus.LEADER : ReplicaStatus.FOLLOWER;
-            replicas.add(new ReplicaStatus(label, "u", "h:1", role, 5, 5, 0, 0, 0.0, "ok", able));
+            replicas.add(new ReplicaStatus(label, "u", "h:1", role, 5, 5, 0, 0, 0.0, "ok", able, null));
         }
         return CompletableFuture.completedFuture(new ClusterStatus(
                 "c",
@@ -227,6 +227,6 @@ final class FeatureLevelMonitorTest {
     }
 
     private static List<ReplicaStatus> replica(String role, String state, int able) {
-        return List.of(new ReplicaStatus("n1", "u", "h:2", role, 5, 5, 0, 0, 0.0, state, able));
+        return List.of(new ReplicaStatus("n1", "u", "h:2", role, 5, 5, 0, 0, 0.0, state, able, null));
     }
 }

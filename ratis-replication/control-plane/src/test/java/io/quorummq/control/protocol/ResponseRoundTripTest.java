@@ -19,7 +19,7 @@ final class ResponseRoundTripTest {
     @Test
     void statusKeepsUnknownValuesAndTheOrderOfItsMembers() {
         var replica = new ReplicaStatus(
-                "n1", "u", "h:1", ReplicaStatus.LEADER, 5, 6, 0, ClusterStatus.UNKNOWN, null, "ok", 2);
+                "n1", "u", "h:1", ReplicaStatus.LEADER, 5, 6, 0, ClusterStatus.UNKNOWN, null, "ok", 2, null);
         var status = new ClusterStatus(
                 "c",
                 List.of(new ShardStatus("0", "n1", 7, List.of(replica)), new ShardStatus("1", null, 8, List.of())),

@@ -81,7 +81,8 @@ final class ClusterStatusCollectorTest {
                 ClusterStatus.UNKNOWN,
                 "n1".equals(label) ? 0.5 : -3600.25,
                 state,
-                2);
+                2,
+                null);
         return new ClusterStatusCollector.LocalStatus(
                 "0",
                 "n1",

@@ -12,25 +12,12 @@ import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.server.Request;
 
 /** Parses a request to version 2 or 3 of the CMQ API, verifies its signature and dispatches it. */
-final class CmqRequestHandler {
-    private final RequestRouter requests;
-    private final RequestAuthenticator authentication;
-    private final JsonResponseCodec answers;
-    private final RouteResolver routes;
-    private final V3RequestHandler v3;
-
-    CmqRequestHandler(
-            RequestRouter requests,
-            RequestAuthenticator authentication,
-            JsonResponseCodec answers,
-            RouteResolver routes,
-            V3RequestHandler v3) {
-        this.v3 = v3;
-        this.routes = routes;
-        this.requests = requests;
-        this.authentication = authentication;
-        this.answers = answers;
-    }
+record CmqRequestHandler(
+        RequestRouter requests,
+        RequestAuthenticator authentication,
+        JsonResponseCodec answers,
+        RouteResolver routes,
+        V3RequestHandler v3) {
 
     /**
      * Returns the JSON response, which may report an error. The parameters of a POST request are in its body, regardless

@@ -12,15 +12,9 @@ import java.util.OptionalDouble;
 import org.HdrHistogram.Histogram;
 
 /** Prints the results of a benchmark run as a single machine-readable JSON object. */
-final class JsonReport {
+record JsonReport(PrintWriter out) {
     static final JsonFactory JSON =
             JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
-
-    private final PrintWriter out;
-
-    JsonReport(PrintWriter out) {
-        this.out = out;
-    }
 
     /**
      * Prints the report.

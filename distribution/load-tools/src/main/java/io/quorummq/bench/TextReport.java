@@ -12,16 +12,10 @@ import org.HdrHistogram.Histogram;
  * Prints the results of a benchmark run as human-readable tables: every round, followed by each target's totals
  * compared with the first target.
  */
-final class TextReport {
+record TextReport(PrintWriter out) {
     private static final String ROW = "%-14s %-6s %-6s %8s %11s %11s %11s %30s %30s %10s %10s%n";
     private static final String LATENESS = "%-14s %-6s %-14s %11s %8s %36s %10s%n";
     private static final String SUMMARY = "%-14s %-6s %11s %7s %11s %7s %10s %7s%n";
-
-    private final PrintWriter out;
-
-    TextReport(PrintWriter out) {
-        this.out = out;
-    }
 
     void print(List<RoundResult> results) {
         out.printf(

@@ -10,16 +10,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Prints a summary of the data found in an Artemis broker and of how the {@code import} command treats it. */
-final class ImportSummaryPrinter {
+record ImportSummaryPrinter(BrokerInventory survey, List<String> notTaken) {
     private static final int NAMES_MAX = 10;
-
-    private final BrokerInventory survey;
-    private final List<String> notTaken;
-
-    ImportSummaryPrinter(BrokerInventory survey, List<String> notTaken) {
-        this.survey = survey;
-        this.notTaken = notTaken;
-    }
 
     void print(PrintWriter out) {
         row(out, "queues", count(SourceQueue.Kind.QUEUE), "");

@@ -21,16 +21,7 @@ import org.jspecify.annotations.Nullable;
  * into a client. A secret key is printed only when it is first created, and only on a terminal, because any other output
  * may end up in a log.
  */
-final class StartupBanner {
-    private final Node node;
-    private final InstanceDirectory home;
-    private final Terminal terminal;
-
-    StartupBanner(Node node, InstanceDirectory home, Terminal terminal) {
-        this.node = node;
-        this.home = home;
-        this.terminal = terminal;
-    }
+record StartupBanner(Node node, InstanceDirectory home, Terminal terminal) {
 
     /**
      * Prints the banner.

@@ -14,17 +14,11 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 
 /** Asks for confirmation before a change of queue attributes deletes or dead-letters messages because of their age. */
-final class RetentionChangeCheck {
+record RetentionChangeCheck(ConfirmationPrompt consent) {
     private static final Set<String> OF_AGE = Set.of("msgRetentionSeconds", "deadLetterPolicy", "maxTimeToLive");
 
     /** CMQ error codes from this value upward denote server errors rather than client errors. */
     private static final int FAILURES = 6000;
-
-    private final ConfirmationPrompt consent;
-
-    RetentionChangeCheck(ConfirmationPrompt consent) {
-        this.consent = consent;
-    }
 
     /** Returns normally if the change affects no message, or if the user confirms it at a terminal. */
     void check(CmqClient client, String queue, Map<String, String> changes) {

@@ -20,7 +20,12 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** Demonstrates failover on a running three-node cluster by killing the leader while messages are being sent. */
-final class FailoverDemo {
+record FailoverDemo(
+        ChildCluster<ChildNode> cluster,
+        DemoStepRunner steps,
+        InstantSource clock,
+        LongSupplier nanoTime,
+        RandomGenerator random) {
     private static final String QUEUE = "demo-flow";
     private static final int MESSAGES = 200;
     private static final int BATCH = 16;
@@ -29,25 +34,6 @@ final class FailoverDemo {
 
     private static final Duration RECOVERY_MAX = ClusterDemoRun.STILL_MAX;
     private static final Duration DRAIN_WAIT = Duration.ofSeconds(1);
-
-    private final ChildCluster<ChildNode> cluster;
-    private final DemoStepRunner steps;
-    private final InstantSource clock;
-    private final LongSupplier nanoTime;
-    private final RandomGenerator random;
-
-    FailoverDemo(
-            ChildCluster<ChildNode> cluster,
-            DemoStepRunner steps,
-            InstantSource clock,
-            LongSupplier nanoTime,
-            RandomGenerator random) {
-        this.cluster = cluster;
-        this.steps = steps;
-        this.clock = clock;
-        this.nanoTime = nanoTime;
-        this.random = random;
-    }
 
     /** Runs the demo with clients that know only the first of the given nodes, which must not be the leader. */
     void run(ChildNode leader, ClusterEndpoints access) throws Exception {

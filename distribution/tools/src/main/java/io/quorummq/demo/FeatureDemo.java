@@ -21,7 +21,12 @@ import java.util.random.RandomGenerator;
  * Demonstrates the main features on a running node or cluster: one queue shared by three protocols, leases, delays and
  * deletes. It uses real clients over the real ports, and stops at the first step that fails.
  */
-final class FeatureDemo {
+record FeatureDemo(
+        ClusterEndpoints access,
+        DemoStepRunner steps,
+        InstantSource clock,
+        LongSupplier nanoTime,
+        RandomGenerator random) {
     private static final String QUEUE = "demo-orders";
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final Duration DELAY = Duration.ofSeconds(1);
@@ -31,25 +36,6 @@ final class FeatureDemo {
 
     private static final CmqClientSettings PATIENT = new CmqClientSettings(16, 1024, Duration.ofMinutes(1), 4);
     private static final int HANDLE_REFUSED = 4430;
-
-    private final ClusterEndpoints access;
-    private final DemoStepRunner steps;
-    private final InstantSource clock;
-    private final LongSupplier nanoTime;
-    private final RandomGenerator random;
-
-    FeatureDemo(
-            ClusterEndpoints access,
-            DemoStepRunner steps,
-            InstantSource clock,
-            LongSupplier nanoTime,
-            RandomGenerator random) {
-        this.access = access;
-        this.steps = steps;
-        this.clock = clock;
-        this.nanoTime = nanoTime;
-        this.random = random;
-    }
 
     void run() throws Exception {
         var endpoint = access.cmq().get(0);

@@ -15,14 +15,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
 /** Sends a request to all other nodes in parallel while this node is starting, and waits for every response. */
-final class PeerBroadcaster {
+record PeerBroadcaster(PeerClient peers) {
     private static final Duration LIMIT = Duration.ofSeconds(5);
-
-    private final PeerClient peers;
-
-    PeerBroadcaster(PeerClient peers) {
-        this.peers = peers;
-    }
 
     /** The outcome of the request to one node. */
     sealed interface Outcome {

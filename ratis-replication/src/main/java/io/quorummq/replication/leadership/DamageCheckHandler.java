@@ -7,14 +7,7 @@ import io.quorummq.replication.state.ReplicatedState;
  * A leadership handler that lets this node act as leader only if its files are not known to be damaged. Otherwise it
  * fails, which passes leadership to another node.
  */
-public final class DamageCheckHandler implements LeadershipHandler {
-    private final LeadershipHandler handler;
-    private final ReplicatedState state;
-
-    public DamageCheckHandler(LeadershipHandler handler, ReplicatedState state) {
-        this.handler = handler;
-        this.state = state;
-    }
+public record DamageCheckHandler(LeadershipHandler handler, ReplicatedState state) implements LeadershipHandler {
 
     @Override
     public void becomeLeader(Leadership leadership) throws Exception {

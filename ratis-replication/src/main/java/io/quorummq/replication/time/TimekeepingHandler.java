@@ -8,14 +8,7 @@ import io.quorummq.replication.leadership.LeadershipHandler;
  * Establishes the cluster time, the clock that all nodes share for message delays and timeouts, before a newly elected
  * leader starts its broker.
  */
-public final class TimekeepingHandler implements LeadershipHandler {
-    private final LeadershipHandler handler;
-    private final ClusterTimeKeeper time;
-
-    public TimekeepingHandler(LeadershipHandler handler, ClusterTimeKeeper time) {
-        this.handler = handler;
-        this.time = time;
-    }
+public record TimekeepingHandler(LeadershipHandler handler, ClusterTimeKeeper time) implements LeadershipHandler {
 
     @Override
     public void becomeLeader(Leadership leadership) throws Exception {

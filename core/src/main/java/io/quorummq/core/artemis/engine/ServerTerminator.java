@@ -10,14 +10,8 @@ import org.slf4j.LoggerFactory;
  * Disconnects clients and stops the embedded Artemis server without sending any further responses. Used when those
  * responses could not be trusted.
  */
-final class ServerTerminator {
+record ServerTerminator(EngineServer server) {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTerminator.class);
-
-    private final EngineServer server;
-
-    ServerTerminator(EngineServer server) {
-        this.server = server;
-    }
 
     /**
      * Stops accepting connections and closes all existing ones without sending anything, because a client could mistake

@@ -19,16 +19,8 @@ import org.slf4j.LoggerFactory;
  * Leases (hides for the visibility timeout) the messages that were taken from a queue for a CMQ receive request, and
  * completes the request once the leases are durable.
  */
-final class LeasedDeliveries {
+record LeasedDeliveries(GateQueue queue, ActiveMQServer server) {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedDeliveries.class);
-
-    private final GateQueue queue;
-    private final ActiveMQServer server;
-
-    LeasedDeliveries(GateQueue queue, ActiveMQServer server) {
-        this.queue = queue;
-        this.server = server;
-    }
 
     /**
      * Completes the receive request with as many of the messages as the lease limits allow, and returns the others to

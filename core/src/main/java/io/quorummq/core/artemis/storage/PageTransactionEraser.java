@@ -13,7 +13,7 @@ import org.apache.activemq.artemis.core.io.SequentialFile;
  * the transaction ID, the remaining data and a closing brace. Artemis discards the transaction record of a consumed
  * message, so the message can be read again only if it has no transaction ID.
  */
-final class PageTransactionEraser {
+record PageTransactionEraser(SequentialFile file) {
     private static final int HEAD = PageRecordReader.TRANSACTION_ID_OFFSET;
     private static final int TAIL = Byte.BYTES;
     private static final long NO_TRANSACTION = -1;
@@ -29,12 +29,6 @@ final class PageTransactionEraser {
      * the unchanged bytes.
      */
     private static final int GAP_BYTES_MAX = 2 << 10;
-
-    private final SequentialFile file;
-
-    PageTransactionEraser(SequentialFile file) {
-        this.file = file;
-    }
 
     /**
      * Durably marks the messages with the given numbers as sent without a transaction. Reads the whole file first,

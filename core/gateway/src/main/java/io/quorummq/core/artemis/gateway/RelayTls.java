@@ -10,14 +10,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Adds mutual TLS to the connections between nodes, if the cluster has node certificates. */
-final class RelayTls {
+record RelayTls(@Nullable Supplier<SSLContext> context) {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
-
-    private final @Nullable Supplier<SSLContext> context;
-
-    RelayTls(@Nullable Supplier<SSLContext> context) {
-        this.context = context;
-    }
 
     /** Rejects an address at which others could read or alter the relayed data, including the clients' identities. */
     void requireProtected(InetSocketAddress address) throws IOException {

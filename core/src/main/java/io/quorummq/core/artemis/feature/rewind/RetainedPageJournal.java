@@ -13,16 +13,10 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
  * with one record per page and one per message that was moved from its page to a delay bucket (an internal queue of
  * delayed messages).
  */
-final class RetainedPageJournal {
+record RetainedPageJournal(StorageManager storage) {
     static final byte PAGE = 101;
     static final byte LEFT = 102;
     private static final byte VERSION = 1;
-
-    private final StorageManager storage;
-
-    RetainedPageJournal(StorageManager storage) {
-        this.storage = storage;
-    }
 
     long nextId() {
         return storage.generateID();

@@ -26,25 +26,12 @@ import org.jspecify.annotations.Nullable;
  * Checks, before anything is published to a topic, that a subscription matches and its queue has capacity, so that
  * no copy is lost silently.
  */
-final class SubscriberValidator {
-    private final ActiveMQServer server;
-    private final SubscriptionManager subscriptions;
-    private final QueueLookup lookup;
-    private final SendPolicy policy;
-    private final InstantSource clock;
-
-    SubscriberValidator(
-            ActiveMQServer server,
-            SubscriptionManager subscriptions,
-            QueueLookup lookup,
-            SendPolicy policy,
-            InstantSource clock) {
-        this.server = server;
-        this.subscriptions = subscriptions;
-        this.lookup = lookup;
-        this.policy = policy;
-        this.clock = clock;
-    }
+record SubscriberValidator(
+        ActiveMQServer server,
+        SubscriptionManager subscriptions,
+        QueueLookup lookup,
+        SendPolicy policy,
+        InstantSource clock) {
 
     /**
      * Returns whether a message with this routing type would reach CMQ subscriptions if it matched their filters. A

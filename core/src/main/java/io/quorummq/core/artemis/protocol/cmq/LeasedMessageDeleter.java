@@ -26,14 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Deletes leased messages (received through the CMQ API and hidden for their visibility timeout) by the receipt handle
  * that the receive returned.
  */
-final class LeasedMessageDeleter {
-    private final ActiveMQServer server;
-    private final DeferredResponses answers;
-
-    LeasedMessageDeleter(ActiveMQServer server, DeferredResponses answers) {
-        this.server = server;
-        this.answers = answers;
-    }
+record LeasedMessageDeleter(ActiveMQServer server, DeferredResponses answers) {
 
     /** Deletes the messages. The future completes with the invalid handles once the deletion is durable. */
     CompletableFuture<List<ReceiptHandle>> delete(Queue queue, LeaseManager leases, List<ReceiptHandle> handles) {

@@ -16,12 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Collects an engine's statistics on delayed messages and leases (the visibility timeouts of received messages). */
-final class TimeMetricsCollector {
-    private final EngineContext context;
-
-    TimeMetricsCollector(EngineContext context) {
-        this.context = context;
-    }
+record TimeMetricsCollector(EngineContext context) {
 
     TimingStatistics now() {
         var delays = context.part(DelayEngine.class);

@@ -30,20 +30,12 @@ import org.apache.activemq.artemis.utils.DataConstants;
  * Builds MESSAGE frames. Artemis reads every body that is not bytes as text, and skips a message for which that fails; the next
  * cumulative acknowledgement would then delete it.
  */
-final class StompMessageFrameFactory {
+record StompMessageFrameFactory(StompConnection connection, StompDestinations destinations) {
     private static final String PREFIX = "quorummq-stomp-prefix";
     private static final String DESTINATION = "quorummq-stomp-destination";
 
     /** The prefix of a byte array's {@code toString} result, which Artemis would put into a header. */
     private static final String BYTE_ARRAY = "[B@";
-
-    private final StompConnection connection;
-    private final StompDestinations destinations;
-
-    StompMessageFrameFactory(StompConnection connection, StompDestinations destinations) {
-        this.connection = connection;
-        this.destinations = destinations;
-    }
 
     /**
      * Sets the prefix of the destination header in the consumer's messages, regardless of the protocol that sent them.

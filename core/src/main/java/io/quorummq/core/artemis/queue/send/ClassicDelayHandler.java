@@ -16,7 +16,7 @@ import org.apache.activemq.artemis.core.server.ServerSession;
  * Handles the message properties with which ActiveMQ Classic clients request scheduled delivery. Artemis supports only
  * the delay property, and only as a long; it would deliver all other scheduled messages immediately.
  */
-final class ClassicDelayHandler {
+record ClassicDelayHandler(InstantSource clock) {
     static final SimpleString DELAY = SimpleString.of("AMQ_SCHEDULED_DELAY");
     /** The message's arrival time on this node's local clock. */
     private static final SimpleString ARRIVAL = SimpleString.of("__HDR_BROKER_IN_TIME");
@@ -25,12 +25,6 @@ final class ClassicDelayHandler {
             SimpleString.of("AMQ_SCHEDULED_CRON"),
             SimpleString.of("AMQ_SCHEDULED_PERIOD"),
             SimpleString.of("AMQ_SCHEDULED_REPEAT"));
-
-    private final InstantSource clock;
-
-    ClassicDelayHandler(InstantSource clock) {
-        this.clock = clock;
-    }
 
     /**
      * Rejects a message that requests repeated delivery, and applies a delay that Artemis has ignored.

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Decides when a running move is hopeless or no longer safe. */
-final class AbortPolicy {
+record AbortPolicy(ClusterView cluster) {
     private static final Duration TARGET_SILENCE_MAX = Duration.ofSeconds(30);
     private static final Duration TIME_LIMIT_MIN = Duration.ofMinutes(30);
 
@@ -15,12 +15,6 @@ final class AbortPolicy {
 
     /** A higher limit, or none, does not mean that the disks and the network are any faster. */
     private static final long EXPECTED_BYTES_PER_SECOND_MAX = 50_000_000;
-
-    private final ClusterView cluster;
-
-    AbortPolicy(ClusterView cluster) {
-        this.cluster = cluster;
-    }
 
     Optional<Step.Abort> next() {
         for (var shard : cluster.shards()) {

@@ -5,12 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Describes for operators how unreachable nodes block replica moves and put a majority at risk. */
-final class NodeObstacles {
-    private final ClusterView cluster;
-
-    NodeObstacles(ClusterView cluster) {
-        this.cluster = cluster;
-    }
+record NodeObstacles(ClusterView cluster) {
 
     List<String> sentences() {
         var sentences = new ArrayList<String>();

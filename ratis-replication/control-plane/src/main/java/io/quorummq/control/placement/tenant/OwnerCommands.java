@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
  * The commands with which shard 0's leader reaches the {@link TenantOwnership} of a data shard. All of them are
  * idempotent, so they are retried for a while after any failure. They then fail with {@link ShardUnavailableException}.
  */
-final class OwnerCommands {
+record OwnerCommands(Shards shards, Scheduler scheduler) {
     /** How long a command is retried, which covers a normal failover. */
     private static final Duration RETRIES_MAX = Duration.ofSeconds(4);
 
@@ -63,9 +63,6 @@ final class OwnerCommands {
 
     private static final CommandType<Empty, TenantListing> STATISTICS = CommandType.reading(
             "tenant-statistics", Target.SHARD_LEADER, Empty.class, TenantListing.class, ATTEMPT_MAX);
-
-    private final Shards shards;
-    private final Scheduler scheduler;
 
     /** Holds a {@link TenantListing} with one record, as JSON. */
     record RecordRequest(String record) {
@@ -97,11 +94,6 @@ final class OwnerCommands {
 
     private interface StageChange {
         CompletionStage<Void> apply(TenantOwnership ownership, Tenant tenant, DeletionStage stage);
-    }
-
-    OwnerCommands(Shards shards, Scheduler scheduler) {
-        this.scheduler = scheduler;
-        this.shards = shards;
     }
 
     private static CommandType<RecordRequest, TenantListing> changeOfRecord(String name) {

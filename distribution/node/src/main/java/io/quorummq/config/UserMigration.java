@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
-import io.quorummq.core.ConfigurationException;
 import io.quorummq.control.metadata.ArtemisUsers;
+import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.configuration.ConfigFinding;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.file.PropertiesFile.Entry;

@@ -86,8 +86,9 @@ final class AmqpEncodingsTest {
             try (var client = new AmqpClient(engine);
                     var receiver = client.connection().openReceiver("orders")) {
                 for (var i = 0; i < heads.size(); i++) {
-                    assertThat(receiver.receive(20, SECONDS).<byte[]>message().body())
-                            .hasSize(200_000);
+                    // This client cannot decode a map with a wrong size.
+                    assertThat(receiver.receive(20, SECONDS).rawInputStream().readAllBytes())
+                            .endsWith(body);
                 }
             }
         }

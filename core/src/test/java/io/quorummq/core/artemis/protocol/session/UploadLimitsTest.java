@@ -41,6 +41,7 @@ import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.apache.activemq.artemis.core.config.DivertConfiguration;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
@@ -432,7 +433,8 @@ final class UploadLimitsTest {
                 session.createProducer(session.createQueue("open")).send(message);
                 return true;
             });
-            await().until(() -> disk.usedBytes() > 0);
+            // The client would fail if it still had to ask for credit for the first part.
+            await().until(() -> disk.usedBytes() >= MB - MB % ActiveMQClient.DEFAULT_MIN_LARGE_MESSAGE_SIZE);
             pages.block();
 
             for (var scans = 0; scans < 100 * UploadMonitor.IDLE_SCANS_MAX; scans++) {

@@ -42,9 +42,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <artemis.version>2.57.0</artemis.version>
+    <artemis.version>2.58.0</artemis.version>
     <released-artemis.version>2.57.0</released-artemis.version>
-    <activemq-client.version>5.19.12</activemq-client.version>
+    <activemq-client.version>5.19.13</activemq-client.version>
     <ratis.version>3.3.1</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <netty.version>4.1.142.Final</netty.version>
@@ -60,7 +60,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <proton.version>0.35.0</proton.version>
     <protonj2.version>1.5.0</protonj2.version>
-    <qpid-jms.version>2.10.0</qpid-jms.version>
+    <qpid-jms.version>2.11.0</qpid-jms.version>
     <jakarta-jms.version>3.1.0</jakarta-jms.version>
     <!-- OpenWire needs javax.jms alongside jakarta.jms. Maven resolves only one version of an artifact, so this version is never declared as a dependency. -->
     <javax-jms.version>2.0.3</javax-jms.version>

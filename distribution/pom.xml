@@ -585,6 +585,36 @@
                   <version>5.19.12</version>
                 </artifactItem>
                 <artifactItem>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-artemis-native</artifactId>
+                  <version>2.0.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.github.ben-manes.caffeine</groupId>
+                  <artifactId>caffeine</artifactId>
+                  <version>3.2.4</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.commons</groupId>
+                  <artifactId>commons-lang3</artifactId>
+                  <version>3.20.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.nimbusds</groupId>
+                  <artifactId>nimbus-jose-jwt</artifactId>
+                  <version>10.9.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.snakeyaml</groupId>
+                  <artifactId>snakeyaml-engine</artifactId>
+                  <version>3.1.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.qpid</groupId>
+                  <artifactId>qpid-jms-client</artifactId>
+                  <version>2.10.0</version>
+                </artifactItem>
+                <artifactItem>
                   <groupId>org.apache.qpid</groupId>
                   <artifactId>proton-j</artifactId>
                   <version>0.35.0</version>

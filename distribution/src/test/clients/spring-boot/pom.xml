@@ -20,7 +20,7 @@
     <dependency>
       <groupId>org.apache.qpid</groupId>
       <artifactId>qpid-jms-client</artifactId>
-      <version>2.10.0</version>
+      <version>2.11.0</version>
     </dependency>
     <!-- An XA transaction manager, with only the libraries that it needs here. Its others would replace some of Artemis'. -->
     <dependency>

@@ -50,6 +50,8 @@ final class ContentExamplesTest {
         examples.put("decimal-nan-in-list", amqp("005377c00601747c000000"));
         examples.put("empty-reply-to", amqp("005373c0070540404040a100" + TEXT));
         examples.put("described-array-in-footer", amqp(TEXT + "005378c10d02a30178e00702005301540708"));
+        examples.put(
+                "long-string-in-stream", of(Wire.OPENWIRE, new Content().withBody(List.of("x".repeat(10_000), 1))));
         examples.put("bytes-in-compressed-stream", of(Wire.OPENWIRE, new Content().withBody(List.of(noise, 1))));
         examples.put("object", of(Wire.CORE, new Content().withBody(new Serialized("x"))));
         examples.put("large-object", of(Wire.CORE, new Content().withBody(new Serialized("x".repeat(300_000)))));

@@ -44,6 +44,11 @@ record UnsupportedOption(String name, String property, Predicate<String> isIgnor
                     "sends are always rejected while the disk is full"),
             new UnsupportedOption("redistribution-delay", "redistributionDelay", above(-1), NO_CLUSTER),
             new UnsupportedOption(
+                    "preserve-delivery-count-on-redistribution",
+                    "preserveDeliveryCountOnRedistribution",
+                    ENABLED,
+                    NO_CLUSTER),
+            new UnsupportedOption(
                     "enable-metrics",
                     "enableMetrics",
                     ENABLED.negate(),
@@ -61,6 +66,10 @@ record UnsupportedOption(String name, String property, Predicate<String> isIgnor
             ofAcceptor("coreMaxFrameSize", ANY, CORE_FRAMES),
             ofAcceptor("stompMinLargeMessageSize", above(OpenWire.INLINE_BODY_BYTES_MAX), STOMP_BODIES),
             ofAcceptor("stomp-min-large-message-size", above(OpenWire.INLINE_BODY_BYTES_MAX), STOMP_BODIES),
+            ofAcceptor(
+                    "rejectUnexpectedDuplicatePacketId",
+                    ENABLED,
+                    "a repeated QoS 2 packet id is always acknowledged as a duplicate"),
             ofAcceptor("useKQueue", ENABLED, "acceptors use epoll or NIO"),
             ofAcceptor(
                     "webSocketCompressionSupported",

@@ -19,10 +19,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
-import org.apache.activemq.artemis.core.journal.collections.JournalHashMapProvider;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
-import org.apache.activemq.artemis.core.paging.cursor.impl.PageCursorProviderImpl;
 import org.apache.activemq.artemis.core.paging.impl.Page;
 import org.apache.activemq.artemis.core.persistence.impl.journal.AbstractJournalStorageManager;
 import org.apache.activemq.artemis.core.postoffice.impl.DivertBinding;
@@ -134,7 +132,6 @@ public final class ArtemisFields {
      */
     public static final VarHandle QUEUE_MEMORY_SIZE = handle(QueueImpl.class, "queueMemorySize", SizeAwareMetric.class);
 
-    public static final PrivateField PAGE_SUBSCRIPTIONS = named(PageCursorProviderImpl.class, "activeCursors");
     public static final VarHandle PAGE_MESSAGES = handle(Page.class, "messages", LinkedList.class);
     public static final VarHandle PAGE_MESSAGE_COUNT = handle(Page.class, "numberOfMessages", int.class);
     /** The message that {@code tryNext} has found. */
@@ -210,8 +207,7 @@ public final class ArtemisFields {
             handle(MQTTSession.class, "sessionCallback", MQTTSessionCallback.class);
     public static final PrivateField MQTT_STORES_SUBSCRIPTIONS =
             named(MQTTStateManager.class, "subscriptionPersistenceEnabled");
-    public static final VarHandle MQTT_PACKET_IDS =
-            handle(MQTTStateManager.class, "journalHashMapProvider", JournalHashMapProvider.class);
+    public static final VarHandle MQTT_SESSION_STATES = handle(MQTTStateManager.class, "sessionStates", Map.class);
 
     // STOMP
     public static final VarHandle STOMP_FRAME_HANDLER =

@@ -52,7 +52,7 @@ final class EarlyRollback {
                 // Acknowledgements that are still in flight start a new journal transaction.
                 ArtemisFields.TRANSACTION_ID.set(tx, storage.generateID());
                 ArtemisFields.TRANSACTION_IS_STORED.set(tx, false);
-                for (var index = 1; index <= TransactionPropertyIndexes.MIRROR_DELIVERY_ASYNC; index++) {
+                for (var index = 1; index <= TransactionPropertyIndexes.ADD_MESSAGE; index++) {
                     tx.putProperty(index, null);
                 }
             }

@@ -2,8 +2,7 @@
 package io.quorummq.core.artemis.limit;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPipeline;
 import io.quorummq.core.artemis.connection.handshake.DisabledProtocols;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.limit.ResourceLimit;
@@ -67,19 +66,12 @@ final class UnauthenticatedConnections {
         ArtemisFields.ACCEPTOR_PROTOCOL_HANDLER.set(
                 acceptor, new ProtocolHandler(protocols, acceptor, server.getScheduledPool()) {
                     @Override
-                    public ChannelHandler getProtocolDecoder() {
-                        var decoder = super.getProtocolDecoder();
-                        return new ChannelInitializer<>() {
-                            @Override
-                            protected void initChannel(Channel channel) {
-                                channel.pipeline()
-                                        .addLast(
-                                                new HandshakeSizeLimit(() -> connectionOf(channel) != null),
-                                                disabled.newHandler(),
-                                                decoder);
-                                add(channel);
-                            }
-                        };
+                    public void addAllHandlers(ChannelPipeline pipeline) {
+                        var channel = pipeline.channel();
+                        pipeline.addLast(
+                                new HandshakeSizeLimit(() -> connectionOf(channel) != null), disabled.newHandler());
+                        super.addAllHandlers(pipeline);
+                        add(channel);
                     }
                 });
     }

@@ -133,6 +133,8 @@ public final class BareSections {
             var data = Unpooled.wrappedBuffer(parts.toArray(ByteBuffer[]::new));
             var record = Unpooled.wrappedBuffer(Unpooled.copyInt(data.readableBytes()), data);
             message.reloadPersistence(ActiveMQBuffers.wrappedBuffer(record), null);
+            // Artemis takes a reloaded message for non-durable until something scans it.
+            message.getTimestamp();
         }
     }
 

@@ -13,8 +13,7 @@ public final class PriorityLimit implements SendStep {
         var priority = message.getPriority();
         var limited = (byte) Math.clamp(priority, 0, AMQPMessage.MAX_MESSAGE_PRIORITY);
         if (priority != limited) {
-            // AMQP's priority is unsigned, and its setter limits only the value that queues use.
-            message.setPriority(message instanceof AMQPMessage ? priority : limited);
+            message.setPriority(limited);
         }
     }
 

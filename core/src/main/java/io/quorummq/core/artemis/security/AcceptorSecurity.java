@@ -10,6 +10,7 @@ import java.util.Map;
 import org.apache.activemq.artemis.api.config.ActiveMQDefaultConfiguration;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
+import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,12 +30,20 @@ public final class AcceptorSecurity {
      */
     private static final String CORE_CONNECTION_SECURITY = "coreConnectionSecurityEnabled";
 
-    /** Replaces limits of Artemis that reject valid AMQP clients. */
-    private static final Map<String, Integer> AMQP_LIMITS = Map.of(
+    private static final int OPENWIRE_BYTES_MAX = Integer.MAX_VALUE - Integer.BYTES;
+
+    /** Replaces limits of Artemis that reject valid clients. */
+    private static final Map<String, Integer> PROTOCOL_LIMITS = Map.ofEntries(
             // The default of 4 KB for frames before the login is too small for many tokens.
-            "initialRemoteMaxFrameSize", 16 << 10,
+            Map.entry("initialRemoteMaxFrameSize", 16 << 10),
             // The default of 65,535 is reached by a message of 32 MB in frames of the smallest size.
-            "maxTransfersPerDelivery", 1 << 20);
+            Map.entry("maxTransfersPerDelivery", 1 << 20),
+            // QuorumMQ limits these itself, by the size of the heap and before a login.
+            Map.entry("openwireInitialMaxFrameSize", OPENWIRE_BYTES_MAX),
+            Map.entry("openwireMaxFrameSize", OPENWIRE_BYTES_MAX),
+            Map.entry("openwireMaxInflatedMessageDataSize", OPENWIRE_BYTES_MAX),
+            Map.entry("stompInitialMaxFrameSize", TransportConstants.MAX_CONFIGURABLE_STOMP_FRAME_SIZE),
+            Map.entry("stompMaxFrameSize", TransportConstants.MAX_CONFIGURABLE_STOMP_FRAME_SIZE));
 
     private static final int PASSWORD_BYTES = 32;
 
@@ -75,9 +84,12 @@ public final class AcceptorSecurity {
             acceptor.getParams().remove(CORE_CONNECTION_SECURITY);
             acceptor.getExtraParams().put(CORE_CONNECTION_SECURITY, "false");
             if (NettyAcceptorFactory.class.getName().equals(acceptor.getFactoryClassName())) {
-                AMQP_LIMITS.forEach((name, limit) -> {
-                    if (!acceptor.getParams().containsKey(name)) {
-                        acceptor.getExtraParams().putIfAbsent(name, limit.toString());
+                PROTOCOL_LIMITS.forEach((name, limit) -> {
+                    if (!acceptor.getCombinedParams().containsKey(name)) {
+                        var options = TransportConstants.ALLOWABLE_ACCEPTOR_KEYS.contains(name)
+                                ? acceptor.getParams()
+                                : acceptor.getExtraParams();
+                        options.put(name, limit.toString());
                     }
                 });
                 if (!acceptor.getParams().containsKey(SASL_MECHANISMS)) {

@@ -47,12 +47,13 @@ public final class SessionSecurityStore implements SecurityStore {
     }
 
     @Override
-    public String authenticate(String user, String password, RemotingConnection connection) throws Exception {
+    public AuthenticationResult authenticate(String user, String password, RemotingConnection connection)
+            throws Exception {
         return artemis.authenticate(user, password, connection);
     }
 
     @Override
-    public String authenticate(String user, String password, RemotingConnection connection, String domain)
+    public AuthenticationResult authenticate(String user, String password, RemotingConnection connection, String domain)
             throws Exception {
         return artemis.authenticate(user, password, connection, domain);
     }

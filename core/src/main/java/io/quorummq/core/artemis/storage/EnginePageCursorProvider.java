@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
-import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.storage.paging.PageRecordReader;
 import java.util.List;
 import org.apache.activemq.artemis.core.filter.Filter;
@@ -11,7 +10,6 @@ import org.apache.activemq.artemis.core.paging.cursor.impl.PageCursorProviderImp
 import org.apache.activemq.artemis.core.paging.impl.Page;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServerLogger;
-import org.apache.activemq.artemis.utils.collections.ConcurrentLongHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks which paged messages the queues of one address have consumed. */
@@ -22,8 +20,6 @@ public class EnginePageCursorProvider extends PageCursorProviderImpl {
     public EnginePageCursorProvider(PagingStore store, StorageManager storage) {
         super(store, storage);
         this.store = store;
-        // Artemis' map takes 9 KB, although most addresses have one queue.
-        ArtemisFields.PAGE_SUBSCRIPTIONS.set(this, new ConcurrentLongHashMap<PageSubscription>(3, 1));
     }
 
     @Override

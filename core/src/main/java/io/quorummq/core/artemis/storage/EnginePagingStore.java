@@ -359,25 +359,6 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
     }
 
     /**
-     * Adds no message to the count, which {@link #refUp} does instead. Artemis also calls this when decoding makes an AMQP
-     * message larger, so each such message would stay counted until the address is full for good.
-     */
-    @Override
-    public void addSize(int bytes, boolean sizeOnly) {
-        addSize(bytes, sizeOnly || bytes > 0, true);
-    }
-
-    @Override
-    public void refUp(Message message, int references) {
-        if (references == 1 && message.getOwner() instanceof EnginePagingStore owner) {
-            // The count changes only together with the size.
-            owner.addSize(1, false, true);
-            owner.addSize(-1, true, true);
-        }
-        super.refUp(message, references);
-    }
-
-    /**
      * Updates the size, and also starts paging when the unpaged messages of all addresses together have used up their
      * share of the memory budget, or would prolong a failover.
      */

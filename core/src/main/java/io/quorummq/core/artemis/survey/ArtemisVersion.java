@@ -8,18 +8,14 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.apache.activemq.artemis.utils.VersionLoader;
 
 /** The major and minor version of Artemis, which determine the files that it can read. */
 record ArtemisVersion(int major, int minor) implements Comparable<ArtemisVersion> {
     private static final Pattern HOME = Pattern.compile("(?m)^\\s*ARTEMIS_HOME=['\"]?([^'\"\\r\\n]+)");
-    private static final Pattern NUMBERS = Pattern.compile("(?:artemis-server-)?([0-9]{1,4})\\.([0-9]{1,4})\\..*");
+    private static final Pattern NUMBERS = Pattern.compile("artemis-server-([0-9]{1,4})\\.([0-9]{1,4})\\..*");
 
-    /** Returns the version of the embedded Artemis. */
-    static ArtemisVersion embedded() {
-        // The name is parsed because the numeric fields hold the protocol version.
-        return parse(VersionLoader.getVersion().getVersionName()).orElseThrow();
-    }
+    /** Later versions write AMQP records that release 0.5.0 cannot read, and give other names to the queues of MQTT clients. */
+    static final ArtemisVersion NEWEST_IMPORTABLE = new ArtemisVersion(2, 57);
 
     /**
      * Returns the version of the Artemis distribution that ran the instance, if that distribution is still installed.

@@ -74,7 +74,8 @@ final class MessageJournalReader implements SourceJournal.RecordListener {
      */
     private static boolean isLarge(RecordInfo record) {
         return record.getUserRecordType() == JournalRecordIds.ADD_LARGE_MESSAGE
-                || record.data[0] == PersisterIDs.AMQPLargeMessagePersister_ID;
+                || record.data[0] == PersisterIDs.AMQPLargeMessagePersister_ID
+                || record.data[0] == PersisterIDs.AMQPLargeMessagePersisterV2_ID;
     }
 
     @Override

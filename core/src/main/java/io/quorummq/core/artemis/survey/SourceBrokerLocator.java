@@ -134,10 +134,10 @@ public final class SourceBrokerLocator {
 
     private void requireKnownVersion() throws IOException {
         var version = ArtemisVersion.of(directory);
-        if (version.isPresent() && version.get().compareTo(ArtemisVersion.embedded()) > 0) {
-            throw new ConfigurationException(
-                    directory + " belongs to Artemis " + version.get() + ", which is newer than the embedded version "
-                            + ArtemisVersion.embedded() + ". Use a newer QuorumMQ");
+        if (version.isPresent() && version.get().compareTo(ArtemisVersion.NEWEST_IMPORTABLE) > 0) {
+            throw new ConfigurationException(directory + " belongs to Artemis " + version.get()
+                    + ", which is newer than the last supported version  " + ArtemisVersion.NEWEST_IMPORTABLE
+                    + ". Use a newer QuorumMQ");
         }
     }
 }

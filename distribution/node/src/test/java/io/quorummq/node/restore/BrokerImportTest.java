@@ -321,7 +321,7 @@ final class BrokerImportTest {
                         "a configuration that is no XML",
                         "alternatively, specify the data directory",
                         old -> configure(old, "</core>", "")),
-                mishap("a newer broker", "newer than the embedded version 2.57", old -> {
+                mishap("a newer broker", "newer than the last supported version 2.57", old -> {
                     Files.createDirectory(old.resolve("lib"));
                     Files.createFile(old.resolve("lib/artemis-server-2.99.0.jar"));
                     Files.writeString(old.resolve("etc/artemis.profile"), "ARTEMIS_HOME='" + old + "'\n");

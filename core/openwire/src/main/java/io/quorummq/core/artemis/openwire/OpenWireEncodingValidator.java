@@ -33,6 +33,7 @@ final class OpenWireEncodingValidator {
     private final DataInputStream in;
     private final String part;
     private long values;
+    private boolean hasBigString;
 
     private OpenWireEncodingValidator(InputStream bytes, String part) {
         this.in = new DataInputStream(bytes);
@@ -43,7 +44,8 @@ final class OpenWireEncodingValidator {
         new OpenWireEncodingValidator(new ByteArrayInputStream(bytes, offset, length), "the properties").map(0);
     }
 
-    static void checkBody(int type, InputStream bytes) throws IOException {
+    /** Checks a body, and returns whether one of its values has the encoding of a long string. */
+    static boolean checkBody(int type, InputStream bytes) throws IOException {
         var body = new OpenWireEncodingValidator(bytes, BODY);
         switch (type) {
             case CommandTypes.ACTIVEMQ_MAP_MESSAGE -> body.map(0);
@@ -51,6 +53,7 @@ final class OpenWireEncodingValidator {
             case CommandTypes.ACTIVEMQ_TEXT_MESSAGE -> body.bytes();
             default -> {}
         }
+        return body.hasBigString;
     }
 
     /**
@@ -121,6 +124,7 @@ final class OpenWireEncodingValidator {
     }
 
     private void value(int type, int depth) throws IOException {
+        hasBigString |= type == BIG_STRING;
         switch (type) {
             case STRING -> in.skipNBytes(in.readUnsignedShort());
             case BYTE_ARRAY, BIG_STRING -> bytes();

@@ -83,13 +83,16 @@ final class OpenWireMessageValidator implements OpenWireInterceptor {
         }
         var kind = message.getDataStructureType();
         if (!message.isCompressed()) {
-            OpenWireEncodingValidator.checkBody(
+            var hasBigString = OpenWireEncodingValidator.checkBody(
                     kind, new ByteArrayInputStream(bytes.getData(), bytes.getOffset(), bytes.getLength()));
-            return bytes.getLength() > OpenWire.INLINE_BODY_BYTES_MAX;
+            // Artemis skips a long string in a stream, and takes the next values for it.
+            return (hasBigString && kind == CommandTypes.ACTIVEMQ_STREAM_MESSAGE)
+                    || bytes.getLength() > OpenWire.INLINE_BODY_BYTES_MAX;
         }
         var fullSize = OpenWireEncodingValidator.checkCompressedBody(
                 kind, bytes.getData(), bytes.getOffset(), bytes.getLength(), inflatedBytesMax);
-        // Artemis reads only the start of a byte array in a compressed stream, and takes the rest for further values.
+
+        // A compressed stream may have a long string too.
         return kind == CommandTypes.ACTIVEMQ_STREAM_MESSAGE || fullSize > OpenWire.INLINE_BODY_BYTES_MAX;
     }
 

@@ -24,7 +24,7 @@ record StompInput(StompConnection connection) implements ProtocolInput {
 
     @Override
     public long partialBytes() {
-        return connection.getFrameHandler().getDecoder().data;
+        return connection.getFrameHandler().getDecoder().writerIndex;
     }
 
     /** Allows a rejection only if the session has no consumers, because the ERROR frame closes the connection. */

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.rewind;
 import io.quorummq.core.artemis.storage.paging.ForwardingPageSubscription;
 import io.quorummq.core.artemis.storage.paging.SendOrderIterator;
 import org.apache.activemq.artemis.core.paging.cursor.PageIterator;
+import org.apache.activemq.artemis.core.paging.cursor.PagePosition;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +98,16 @@ public final class SeekablePageSubscription extends ForwardingPageSubscription {
         @Override
         public synchronized void close() {
             current.close();
+        }
+
+        @Override
+        public synchronized PagePosition getPosition() {
+            return current.getPosition();
+        }
+
+        @Override
+        public synchronized void setPosition(PagePosition position) {
+            current.setPosition(position);
         }
     }
 }

@@ -75,6 +75,15 @@ public final class CopyableAmqpMessage extends AMQPLargeMessage {
         return message;
     }
 
+    /** Artemis reads the unsigned priority of the header as a signed one. */
+    @Override
+    protected void readSavedEncoding(ByteBuf sections) {
+        super.readSavedEncoding(sections);
+        if (header != null && header.getPriority() != null) {
+            priority = (byte) Math.min(header.getPriority().intValue(), MAX_MESSAGE_PRIORITY);
+        }
+    }
+
     /** Like Artemis, returns null if the file cannot be copied. */
     @Override
     public @Nullable Message copy(long id, boolean isMove) {

@@ -57,11 +57,6 @@ final class AmqpPlaceholder extends AMQPStandardMessage {
     }
 
     @Override
-    public int getOriginalEstimate() {
-        return getMemoryEstimate();
-    }
-
-    @Override
     public int getPersistSize() {
         return content.persistSize();
     }

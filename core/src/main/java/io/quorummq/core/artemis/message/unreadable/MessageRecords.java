@@ -17,9 +17,12 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.persistence.impl.journal.codec.LargeMessagePersister;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessagePersister;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessagePersisterV2;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessagePersister;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessagePersisterV2;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessagePersisterV3;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessagePersisterV4;
+import org.apache.activemq.artemis.spi.core.protocol.EmbedMessageUtil;
 import org.apache.activemq.artemis.spi.core.protocol.MessagePersister;
 
 /** Decodes the stored form of messages, and returns a placeholder for each one with {@link UnreadableContent}. */
@@ -28,6 +31,8 @@ public final class MessageRecords {
 
     /** Replaces Artemis' persisters, through which journals, pages, outboxes and half messages are read. */
     public static void install() {
+        // Release 0.5.0 cannot read the newer records of AMQP messages.
+        EmbedMessageUtil.setDefaultWireVersion(EmbedMessageUtil.EMBED_WIRE_VERSION_1);
         // Each starting engine registers these instances again.
         CoreMessagePersister.registerPersister(new CoreMessagePersister() {
             @Override
@@ -59,6 +64,28 @@ public final class MessageRecords {
                 return decodeOrReplace(getID(), record, () -> CopyableAmqpMessage.read(record));
             }
         };
+        AMQPMessagePersisterV4.theInstance = new AMQPMessagePersisterV4() {
+            @Override
+            public Message decode(ActiveMQBuffer record, Message unused, CoreMessageObjectPools pools) {
+                return asStored(super.decode(record, unused, pools));
+            }
+        };
+        AMQPLargeMessagePersisterV2.theInstance = new AMQPLargeMessagePersisterV2() {
+            @Override
+            public Message decode(ActiveMQBuffer record, Message unused, CoreMessageObjectPools pools) {
+                return asStored(super.decode(record, unused, pools));
+            }
+        };
+    }
+
+    /**
+     * Returns a message as it would be loaded from its record. A core bridge sends the newer records, whose size estimate, priority and durability
+     * Artemis takes on trust.
+     */
+    private static Message asStored(Message message) {
+        var record = ActiveMQBuffers.dynamicBuffer(message.getPersister().getEncodeSize(message));
+        message.getPersister().encode(record, message);
+        return MessagePersister.getInstance().decode(record, null, null);
     }
 
     /** The record is in memory and its checksum is verified, so a failure here is never one of the disk. */
@@ -113,8 +140,6 @@ public final class MessageRecords {
             });
             return copy;
         }
-        var record = ActiveMQBuffers.dynamicBuffer(message.getPersister().getEncodeSize(message));
-        message.getPersister().encode(record, message);
-        return MessageCopier.copy(MessagePersister.getInstance().decode(record, null, null, storage), id);
+        return MessageCopier.copy(asStored(message), id);
     }
 }

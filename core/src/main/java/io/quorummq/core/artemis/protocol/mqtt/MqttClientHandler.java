@@ -21,6 +21,7 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolHandler;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionState;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.ConnectionEntry;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ final class MqttClientHandler extends MQTTProtocolHandler {
     private final MQTTProtocolManager protocol;
     private final MqttEngine engine;
     private final int packetBytesMax;
+    private final EscapedQueueNames queueNames;
     private volatile @Nullable ConnectionState link;
     private volatile @Nullable SessionAttachment attachment;
     private volatile boolean hasDisconnected;
@@ -56,7 +58,9 @@ final class MqttClientHandler extends MQTTProtocolHandler {
     private @Nullable String user;
 
     MqttClientHandler(ActiveMQServer server, MQTTProtocolManager protocol, MqttEngine engine, int packetBytesMax) {
-        super(server, protocol);
+        var names = new EscapedQueueNames();
+        super(names.viewOf(server), protocol);
+        this.queueNames = names;
         this.server = server;
         this.protocol = protocol;
         this.engine = engine;
@@ -64,6 +68,7 @@ final class MqttClientHandler extends MQTTProtocolHandler {
     }
 
     void opened(ConnectionEntry entry) {
+        queueNames.attachTo(entry.connection);
         var artemis = new MqttSessionAccessor(this, (MQTTConnection) entry.connection, engine.slashes());
         link = new ConnectionState(artemis, new PacketWriter(artemis, protocol), entry);
     }
@@ -164,10 +169,14 @@ final class MqttClientHandler extends MQTTProtocolHandler {
                 session,
                 publisher,
                 deliveries,
-                new MqttSubscribeHandler(server, artemis, writer(), session, engine, spread, topics),
+                new MqttSubscribeHandler(server, artemis, writer(), session, engine, spread, topics, queueNames),
                 spread);
         writer().followWritesOf(session.context());
         artemis.deliverThrough(deliveries);
+        if (session.hasSubscriptions) {
+            var store = engine.subscriptions();
+            queueNames.expect(store, session.clientId(), store.filters(session.clientId()));
+        }
         spread.resume(() -> {
             super.act(request.packet());
             artemis.deferCleanup();
@@ -241,6 +250,8 @@ final class MqttClientHandler extends MQTTProtocolHandler {
         if (discardsWill) {
             engine.sessions().discardWill(session);
         }
+        // Artemis would try to publish the will, which it has never seen.
+        artemis().state().setWillStatus(MQTTSessionState.WillStatus.SENT);
         super.act(packet);
     }
 

@@ -177,6 +177,10 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         return canSend(consumer, ref);
     }
 
+    /** Does nothing, because {@link #hasCredits} reserves nothing. */
+    @Override
+    public void rollbackCredits(ServerConsumer consumer, MessageReference ref) {}
+
     private boolean canSend(ServerConsumer consumer, @Nullable MessageReference ref) {
         var reserved = sessionQueue.isConsumer(consumer) ? 0 : sessionQueue.moving();
         return pauses.get() == 0
@@ -343,7 +347,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
             consumer.individualAcknowledge(null, ref.getMessageID());
             return;
         }
-        storage.setContext(artemis.session().getSessionContext());
+        storage.setContext(artemis.session().getInboundContext());
         try {
             consumer.individualAcknowledge(null, ref.getMessageID());
         } finally {
@@ -448,7 +452,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     void acknowledged(int packetId) throws Exception {
         var delivery = session.outgoing().unacknowledged(packetId, MqttQoS.AT_LEAST_ONCE);
         if (delivery.isPresent()) {
-            storage.setContext(artemis.session().getSessionContext());
+            storage.setContext(artemis.session().getInboundContext());
             finish(acknowledge(delivery.get()), packetId);
         }
     }

@@ -116,6 +116,7 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
      * untouched.
      */
     synchronized void open(MQTTStateManager states) throws Exception {
+        SubscriptionStore.disableIn(states);
         if (scan == null && !isClosed) {
             subscriptions.open(states);
             sessions.load();

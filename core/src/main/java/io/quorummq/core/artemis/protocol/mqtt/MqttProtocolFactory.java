@@ -14,6 +14,7 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTInterceptor;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManagerFactory;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTRoutingHandler;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyServerConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQComponent;
@@ -43,11 +44,13 @@ final class MqttProtocolFactory extends MQTTProtocolManagerFactory {
             List<BaseInterceptor> incoming,
             List<BaseInterceptor> outgoing)
             throws Exception {
+        engine.open(MQTTStateManager.getInstance(server));
+        // Artemis' default of 1 MB would reject messages that the heap allows.
+        var hasLimit = parameters.containsKey("mqttMaxPacketSize") || parameters.containsKey("maximumPacketSize");
         var artemis = (MQTTProtocolManager) super.createProtocolManager(server, parameters, incoming, outgoing);
-        if (artemis.getMaximumPacketSize() <= 0 || artemis.getMaximumPacketSize() > packetBytesMax) {
-            artemis.setMaximumPacketSize(packetBytesMax);
+        if (!hasLimit || artemis.getMqttMaxPacketSize() <= 0 || artemis.getMqttMaxPacketSize() > packetBytesMax) {
+            artemis.setMqttMaxPacketSize(packetBytesMax);
         }
-        engine.open(artemis.getStateManager());
         return new DelegatingProtocolManager(server, artemis);
     }
 

@@ -66,10 +66,10 @@ final class MqttPublishHandler {
 
     /** Handles PUBLISH. */
     void publish(MqttPublishMessage packet) throws Exception {
-        if (artemis.isMqtt5() && MQTTUtil.calculateMessageSize(packet) > protocol.getMaximumPacketSize()) {
+        if (artemis.isMqtt5() && MQTTUtil.calculateMessageSize(packet) > protocol.getMqttMaxPacketSize()) {
             throw new PacketRejectedException(
                     MQTTReasonCodes.PACKET_TOO_LARGE,
-                    "the packet is larger than the acceptor's maximumPacketSize=" + protocol.getMaximumPacketSize());
+                    "the packet is larger than the acceptor's mqttMaxPacketSize=" + protocol.getMqttMaxPacketSize());
         }
         if (!hasProducer) {
             hasProducer = true;

@@ -36,11 +36,6 @@ final class MqttSessionAccessor {
         this.actor = (Actor<MqttMessage>) ArtemisFields.MQTT_ACTOR.get(handler);
         this.connection = connection;
         this.cleanup = connection.removeFailureListeners();
-        // When a login fails, Artemis deletes the session of that client id unless this state says that it never
-        // expires.
-        var beforeLogin = new MQTTSessionState((String) null);
-        beforeLogin.setClientSessionExpiryInterval(NEVER_EXPIRES);
-        ArtemisFields.MQTT_STATE.set(session, beforeLogin);
     }
 
     MQTTSession session() {

@@ -43,6 +43,7 @@ final class MqttSubscribeHandler {
     private final MqttEngine engine;
     private final SpreadSubscriber spread;
     private final TopicResolver topics;
+    private final EscapedQueueNames queueNames;
     private @Nullable MqttMessage response;
 
     /** Why a filter of the current SUBSCRIBE needs another shard. */
@@ -55,7 +56,8 @@ final class MqttSubscribeHandler {
             MqttClientSession session,
             MqttEngine engine,
             SpreadSubscriber spread,
-            TopicResolver topics) {
+            TopicResolver topics,
+            EscapedQueueNames queueNames) {
         this.server = server;
         this.artemis = artemis;
         this.writer = writer;
@@ -63,6 +65,7 @@ final class MqttSubscribeHandler {
         this.engine = engine;
         this.spread = spread;
         this.topics = topics;
+        this.queueNames = queueNames;
     }
 
     /** Captures the SUBACK or UNSUBACK that Artemis produces. */
@@ -75,7 +78,11 @@ final class MqttSubscribeHandler {
             throws Exception {
         var reasonCodes = new ArrayList<Integer>();
         shardError = null;
-        for (var subscription : resolve(packet)) {
+        var subscriptions = resolve(packet);
+        var filters = engine.subscriptions().filters(session.clientId());
+        subscriptions.forEach(subscription -> filters.add(subscription.topicFilter()));
+        queueNames.expect(engine.subscriptions(), session.clientId(), filters);
+        for (var subscription : subscriptions) {
             var reasonCode = subscribe(subscription, packet, artemisHandler);
             if (reasonCode.isEmpty()) {
                 break;

@@ -40,7 +40,7 @@ final class PacketWriter {
         this.artemis = artemis;
         this.protocol = protocol;
         this.channel = ((NettyConnection) artemis.connection().getTransportConnection()).getChannel();
-        this.writes = artemis.session().getSessionContext();
+        this.writes = artemis.session().getInboundContext();
     }
 
     void followWritesOf(OperationContext session) {

@@ -5,18 +5,21 @@ import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.selector.PredicateMessageFilter;
 import io.quorummq.core.artemis.queue.ReplacingQueue;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 import org.apache.activemq.artemis.core.io.IOCallback;
-import org.apache.activemq.artemis.core.journal.collections.JournalHashMapProvider;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.postoffice.impl.AddressImpl;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionState;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
@@ -32,8 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages the subscriptions of all MQTT sessions and their queues. They are stored in Artemis' format and location, but
- * this class writes them, because Artemis does not wait for the write and deletes with a selector that contains the
- * unescaped client id.
+ * this class reads and writes them. Artemis does not wait for a write, and deletes a loaded session that has no expiry interval in its record.
  */
 final class SubscriptionStore {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStore.class);
@@ -42,7 +44,8 @@ final class SubscriptionStore {
     private static final String QOS2_QUEUE_PREFIX = "$sys.mqtt.queue.qos2.";
 
     private final ActiveMQServer server;
-    private volatile @Nullable MQTTStateManager states;
+    /** Artemis' session states, keyed by client id. */
+    private volatile Map<String, MQTTSessionState> states = Map.of();
 
     /** The queue that stores the subscriptions, or null if {@code mqtt-subscription-persistence-enabled} is false. */
     private volatile @Nullable Queue store;
@@ -60,16 +63,53 @@ final class SubscriptionStore {
         this.server = server;
     }
 
-    /** Takes over writing the subscriptions after Artemis has loaded them. */
-    void open(MQTTStateManager loaded) throws Exception {
-        ArtemisFields.MQTT_STORES_SUBSCRIPTIONS.set(loaded, false);
+    /** Keeps Artemis away from the stored subscriptions. Must be called before it creates a protocol manager, which would load them. */
+    static void disableIn(MQTTStateManager artemis) {
+        ArtemisFields.MQTT_STORES_SUBSCRIPTIONS.set(artemis, false);
+    }
+
+    /** Loads the stored subscriptions into Artemis' session states. */
+    @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
+    void open(MQTTStateManager artemis) throws Exception {
+        states = (Map<String, MQTTSessionState>) ArtemisFields.MQTT_SESSION_STATES.get(artemis);
         if (server.getConfiguration().isMqttSubscriptionPersistenceEnabled()) {
-            store = server.locateQueue(MQTTUtil.MQTT_SESSION_STORE);
+            var queue = server.createQueue(
+                    QueueConfiguration.of(MQTTUtil.MQTT_SESSION_STORE)
+                            .setRoutingType(RoutingType.ANYCAST)
+                            .setLastValue(true)
+                            .setDurable(true)
+                            .setInternal(true)
+                            .setAutoCreateAddress(true),
+                    true);
+            store = queue;
+            load(queue);
         }
-        states = loaded;
         for (var state : all().values()) {
             removeQueueNames(state);
             state.getSubscriptionsPlusID().keySet().forEach(this::trackFilter);
+        }
+    }
+
+    private void load(Queue queue) {
+        try (var records = queue.browserIterator()) {
+            while (records.hasNext()) {
+                if (records.next().getMessage() instanceof CoreMessage record) {
+                    load(record);
+                }
+            }
+        } catch (NoSuchElementException ended) {
+            // Artemis' browser can end this way on a paging queue.
+        }
+    }
+
+    private void load(CoreMessage record) {
+        try {
+            var state = new MQTTSessionState(record);
+            if (state.getClientId() != null && !state.getClientId().isEmpty()) {
+                states.put(state.getClientId(), state);
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("Failed to decode the MQTT subscriptions in message {}", record.getMessageID(), e);
         }
     }
 
@@ -90,13 +130,12 @@ final class SubscriptionStore {
         }
     }
 
-    /** Returns a copy of Artemis' session states, keyed by client id. */
+    /** Returns a view of Artemis' session states, keyed by client id. */
     Map<String, MQTTSessionState> all() {
-        var loaded = states;
-        return loaded == null ? Map.of() : loaded.getSessionStates();
+        return Collections.unmodifiableMap(states);
     }
 
-    /** Returns the client ids whose stored subscriptions Artemis has skipped. Must be called before clients connect. */
+    /** Returns the client ids whose stored subscriptions cannot be decoded. Must be called before clients connect. */
     Set<String> unreadableClientIds() {
         var clientIds = new HashSet<String>();
         if (store instanceof ReplacingQueue queue) {
@@ -108,11 +147,11 @@ final class SubscriptionStore {
 
     /** Makes Artemis report the session as new, so that its client subscribes again and finds its queues. */
     void forget(String clientId) throws Exception {
-        states().removeSessionState(clientId);
+        states.remove(clientId);
     }
 
     MQTTSessionState state(String clientId) throws Exception {
-        return states().getSessionState(clientId);
+        return states.computeIfAbsent(clientId, MQTTSessionState::new);
     }
 
     Set<String> spreadFilters(String clientId) {
@@ -134,7 +173,7 @@ final class SubscriptionStore {
 
     /** Makes Artemis report the session as present, and keep it if the connection fails before CONNACK. */
     void resume(String clientId) throws Exception {
-        states().getSessionState(clientId).setClientSessionExpiryInterval(MqttSessionAccessor.NEVER_EXPIRES);
+        state(clientId).setClientSessionExpiryInterval(MqttSessionAccessor.NEVER_EXPIRES);
     }
 
     SimpleString address(String filter) {
@@ -143,7 +182,17 @@ final class SubscriptionStore {
         return SimpleString.of(MQTTUtil.getCoreAddressFromMqttTopic(topic, wildcards()));
     }
 
+    /** Returns the name of a subscription's queue. It begins with the share name or the client id, unescaped. */
     SimpleString queueName(String clientId, String filter) {
+        var topic = CompositeAddress.extractAddressName(filter);
+        var owner = MQTTUtil.isSharedSubscription(topic)
+                ? MQTTUtil.decomposeSharedSubscriptionTopicFilter(topic).getA()
+                : clientId;
+        return SimpleString.of(owner + "." + address(filter));
+    }
+
+    /** Returns the name under which Artemis looks for that queue. See {@link EscapedQueueNames}. */
+    SimpleString escapedQueueName(String clientId, String filter) {
         return SimpleString.of(
                 MQTTUtil.getCoreQueueFromMqttTopic(CompositeAddress.extractAddressName(filter), clientId, wildcards()));
     }
@@ -218,8 +267,8 @@ final class SubscriptionStore {
     /** Deletes the subscriptions and the queues of a session that has no connection. */
     void delete(String clientId, boolean areStored) throws Exception {
         var filters = filters(clientId);
-        states().removeSessionState(clientId);
-        forgetPacketIdMaps();
+        states.remove(clientId);
+
         for (var filter : filters) {
             deleteQueue(clientId, filter);
         }
@@ -229,14 +278,6 @@ final class SubscriptionStore {
         }
         if (areStored) {
             deleteStored(clientId);
-        }
-    }
-
-    /** Artemis creates a map for each client id whose session it cleans, and never removes it. All of them are empty. */
-    private void forgetPacketIdMaps() {
-        var maps = (JournalHashMapProvider<?, ?, ?, ?>) ArtemisFields.MQTT_PACKET_IDS.get(states());
-        synchronized (maps) {
-            maps.clear();
         }
     }
 
@@ -288,9 +329,5 @@ final class SubscriptionStore {
 
     private WildcardConfiguration wildcards() {
         return server.getConfiguration().getWildcardConfiguration();
-    }
-
-    private MQTTStateManager states() {
-        return Objects.requireNonNull(states);
     }
 }

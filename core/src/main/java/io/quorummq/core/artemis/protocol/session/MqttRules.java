@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.session;
 
+import io.quorummq.core.artemis.protocol.mqtt.EscapedQueueNames;
 import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -16,7 +17,8 @@ record MqttRules(MqttEngine engine, RemotingConnection connection) implements Pr
      * nothing of the other shards.
      */
     @Override
-    public Optional<SimpleString> queueToDelete(SimpleString name) {
+    public Optional<SimpleString> queueToDelete(SimpleString escaped) {
+        var name = EscapedQueueNames.plain(connection, escaped);
         return engine.keepsQueue(connection.getClientID(), name) ? Optional.empty() : Optional.of(name);
     }
 
@@ -25,6 +27,8 @@ record MqttRules(MqttEngine engine, RemotingConnection connection) implements Pr
     public void beforeCreateQueue(QueueConfiguration queue, ResolvedName address) {
         if (queue.getRoutingType() == RoutingType.ANYCAST) {
             queue.setDurable(true);
+        } else {
+            queue.setName(EscapedQueueNames.plain(connection, queue.getName()));
         }
     }
 

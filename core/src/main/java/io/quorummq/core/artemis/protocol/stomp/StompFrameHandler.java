@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.message.convert.EncodingFailures;
 import io.quorummq.core.artemis.message.convert.IncomingBody;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
@@ -152,6 +153,11 @@ final class StompFrameHandler extends VersionedStompFrameHandler implements Inco
                 connection.bufferReceived(connection.getID(), ActiveMQBuffers.fixedBuffer(0));
             }
         }));
+    }
+
+    @Override
+    public StompFrame createStompFrame(String command, Map<String, String> headers, byte[] content) {
+        return artemis.createStompFrame(command, headers, content);
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class StompFrameReader {
     private static final int SMALL_BUFFER_BYTES = 192 << 10;
 
-    /** The decoder copies a header once for each kilobyte of it. This is more than a journal record holds by default. */
+    /** This is more than a journal record holds by default. */
     private static final int HEADER_BYTES_MAX = 1 << 20;
 
     private static final int SPARE_BYTES = 1024;
@@ -35,11 +35,7 @@ final class StompFrameReader {
      */
     @Nullable
     StompFrame read(StompDecoder decoder, ActiveMQBuffer input) throws ActiveMQStompException {
-        var needed = decoder.data + input.readableBytes();
-        if (needed > SMALL_BUFFER_BYTES && needed >= decoder.workingBuffer.length) {
-            // The decoder would copy everything for each read: 20 GB for a frame of 50 MB.
-            decoder.resizeWorking(needed + needed / 4);
-        }
+
         var headers = decoder.headers instanceof CheckedHeaders begun ? begun : new CheckedHeaders();
         decoder.headers = headers;
         try {
@@ -52,7 +48,7 @@ final class StompFrameReader {
             }
             return frame;
         } catch (RuntimeException e) {
-            decoder.data = 0;
+            decoder.writerIndex = 0;
             shrink(decoder);
             throw e instanceof InvalidFrameException
                     ? e
@@ -66,17 +62,17 @@ final class StompFrameReader {
      * character.
      */
     private void requireWithinLimit(StompDecoder decoder) {
-        if (decoder.readingHeaders && decoder.data > HEADER_BYTES_MAX) {
+        if (decoder.readingHeaders && decoder.writerIndex > HEADER_BYTES_MAX) {
             throw new InvalidFrameException("The headers are too large; allowed: up to " + HEADER_BYTES_MAX + " bytes");
         }
-        if (decoder.data > (decoder.contentLength < 0 ? frameBytesMax / 2 : frameBytesMax)) {
+        if (decoder.writerIndex > (decoder.contentLength < 0 ? frameBytesMax / 2 : frameBytesMax)) {
             throw new InvalidFrameException("The frame is too large. " + limits());
         }
     }
 
     private static void shrink(StompDecoder decoder) {
-        if (decoder.workingBuffer.length > SMALL_BUFFER_BYTES) {
-            decoder.workingBuffer = Arrays.copyOf(decoder.workingBuffer, decoder.data + SPARE_BYTES);
+        if (decoder.accumulationBuffer.length > SMALL_BUFFER_BYTES) {
+            decoder.accumulationBuffer = Arrays.copyOf(decoder.accumulationBuffer, decoder.writerIndex + SPARE_BYTES);
         }
     }
 

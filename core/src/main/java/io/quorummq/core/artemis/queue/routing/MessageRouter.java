@@ -32,6 +32,7 @@ import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -264,6 +265,7 @@ public final class MessageRouter implements SendStep {
     public void append(Message message, List<? extends Queue> queues, @Nullable Transaction tx) throws Exception {
         var context = new RoutingContextImpl(tx);
         queues.forEach(queue -> context.addQueue(queue.getAddress(), queue));
+        keepCommitOrder(tx);
         server.getPostOffice().processRoute(message, context, false);
         var full = EnginePagingStore.addressesThatDropped(message);
         if (!full.isEmpty()) {
@@ -307,6 +309,7 @@ public final class MessageRouter implements SendStep {
 
     @Override
     public void beforeStore(Message message, RoutingContext context) throws ActiveMQException {
+        keepCommitOrder(context.getTransaction());
         var routing = routingOf(message, context);
         try {
             if (context.getQueueCount() == 0 && selection.isRedirectedByArtemis(routing)) {
@@ -321,6 +324,13 @@ public final class MessageRouter implements SendStep {
         } catch (Exception e) {
             UnstoredMessages.deleteBody(message);
             throw abort(routing.root, e);
+        }
+    }
+
+    /** Artemis would let the message enter its queues with the transaction's first one, ahead of the operations that were added for it since. */
+    private static void keepCommitOrder(@Nullable Transaction tx) {
+        if (tx != null) {
+            tx.putProperty(TransactionPropertyIndexes.ADD_MESSAGE, null);
         }
     }
 

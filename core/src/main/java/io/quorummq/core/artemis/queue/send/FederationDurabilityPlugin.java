@@ -23,6 +23,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerFederationPl
  * the operation context of the first engine that used the thread; once that engine has stopped, the message is never
  * delivered.
  */
+@SuppressWarnings("removal") // Artemis has deprecated core federation.
 public final class FederationDurabilityPlugin implements ActiveMQServerFederationPlugin, SendStep {
     private static final int STORE_SECONDS_MAX = 30;
 

@@ -153,6 +153,12 @@ final class DuplicateIdWindow implements DuplicateIDCache {
         return id != null;
     }
 
+    /** Only Artemis' own handling of MQTT packets calls this, and the engine replaces that. */
+    @Override
+    public boolean deleteFromCache(byte[] value, Transaction tx) {
+        throw new UnsupportedOperationException("a duplicate id cannot be deleted in a transaction");
+    }
+
     private void deleteRecord(Id id) {
         try {
             if (id.recordId != Id.UNKNOWN_RECORD) {

@@ -124,6 +124,11 @@ final class TrackingDuplicateIdCache implements DuplicateIDCache {
     }
 
     @Override
+    public boolean deleteFromCache(byte[] id, Transaction tx) throws Exception {
+        return window().deleteFromCache(id, tx);
+    }
+
+    @Override
     public void load(List<Pair<byte[], Long>> ids) throws Exception {
         window().load(ids);
     }

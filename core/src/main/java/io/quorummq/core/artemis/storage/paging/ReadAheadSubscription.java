@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.message.convert.PagedPull;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.activemq.artemis.core.paging.cursor.PageIterator;
+import org.apache.activemq.artemis.core.paging.cursor.PagePosition;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
@@ -129,6 +130,16 @@ final class ReadAheadSubscription extends ForwardingPageSubscription implements 
         @Override
         public void close() {
             all.close();
+        }
+
+        @Override
+        public PagePosition getPosition() {
+            return all.getPosition();
+        }
+
+        @Override
+        public void setPosition(PagePosition position) {
+            all.setPosition(position);
         }
     }
 }

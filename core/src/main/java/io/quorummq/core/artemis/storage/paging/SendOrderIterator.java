@@ -4,11 +4,14 @@ package io.quorummq.core.artemis.storage.paging;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import org.apache.activemq.artemis.core.paging.PagedMessage;
 import org.apache.activemq.artemis.core.paging.cursor.PageIterator;
+import org.apache.activemq.artemis.core.paging.cursor.PagePosition;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
+import org.apache.activemq.artemis.core.paging.cursor.impl.PagePositionImpl;
 import org.apache.activemq.artemis.core.paging.cursor.impl.PageSubscriptionImpl.PageCursorInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,10 @@ public final class SendOrderIterator implements PageIterator {
     private final HeldPagedMessages sends;
     private final PageSubscription pages;
     private volatile @Nullable PagedReference returned;
+    private volatile @Nullable Scan scan;
+
+    /** A queue operation that goes through all pages, with an iterator of its own. */
+    private record Scan(Thread thread, PageIterator iterator) {}
 
     @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
     private SendOrderIterator(PageSubscription pages, PageIterator cursor, HeldPagedMessages sends) {
@@ -103,12 +110,35 @@ public final class SendOrderIterator implements PageIterator {
 
     @Override
     public boolean hasNext() {
-        return cursor.hasNext();
+        return iteratorOfThisThread().hasNext();
+    }
+
+    /**
+     * Begins a scan. Artemis would scan with the queue's own iterator and then move it back to the start of a page. That loses the skipped
+     * messages of earlier pages, and repeats those of open transactions.
+     */
+    @Override
+    public PagePosition getPosition() {
+        scan = new Scan(Thread.currentThread(), pages.iterator());
+        return new PagePositionImpl(pages.getPagingStore().getFirstPage(), 0);
+    }
+
+    /** Ends the scan, which has not moved the queue's iterator. */
+    @Override
+    public void setPosition(PagePosition position) {
+        var ended = Objects.requireNonNull(scan);
+        scan = null;
+        ended.iterator().close();
+    }
+
+    private PageIterator iteratorOfThisThread() {
+        var running = scan;
+        return running != null && running.thread().equals(Thread.currentThread()) ? running.iterator() : cursor;
     }
 
     @Override
     public PagedReference next() {
-        var next = cursor.next();
+        var next = iteratorOfThisThread().next();
         returned = next;
         return next;
     }

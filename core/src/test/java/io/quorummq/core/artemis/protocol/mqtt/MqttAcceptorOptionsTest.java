@@ -59,7 +59,7 @@ final class MqttAcceptorOptionsTest {
                 .isEqualTo(50);
 
         client.send(message("topic", 1, "x".repeat(600)).build());
-        assertThat(client.disconnectReason()).contains("maximumPacketSize=500");
+        assertThat(client.disconnectReason()).contains("mqttMaxPacketSize=500");
 
         var other = mqtt.connect();
         other.send(message("topic", 1, "x")

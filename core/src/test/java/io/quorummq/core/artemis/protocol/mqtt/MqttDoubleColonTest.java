@@ -183,12 +183,34 @@ final class MqttDoubleColonTest {
         assertThat(client.take()).isEqualTo("resumed");
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        sensor.1,  near/dot,              sensor.1.near.dot
+        domain\\2,  near/backslash,        domain\\2.near.backslash
+        member,    $share/a.b/near/team,  a.b.near.team
+        remote.3,  far/dot,               remote.3.far.dot
+        """)
+    void queueIsNamedAfterTheUnescapedClientIdOrShare(String clientId, String filter, String queue) throws Exception {
+        var server = FIXTURES.get(filter.startsWith("far") ? 1 : 0).engine.server();
+        var client = mqtt.connect(persistent(MQTT_5, clientId));
+        client.subscribe(filter, 1);
+        client.disconnect();
+        mqtt.connect().publish(filter.replace("$share/a.b/", ""), "kept");
+        assertThat(server.locateQueue(queue)).isNotNull();
+
+        client = mqtt.connect(persistent(MQTT_5, clientId));
+        assertThat(client.take()).isEqualTo("kept");
+        client.unsubscribe(filter);
+
+        assertThat(server.locateQueue(queue)).isNull();
+    }
+
     @Test
     void filterThatAnEarlierReleaseHasStoredKeepsItsMessages() throws Exception {
         mqtt.engine.create("bystander", QueueAttributes.DEFAULT);
         var client = mqtt.connect(persistent(MQTT_5, "stored"));
         client.subscribe("near/stored", 1);
-        var state = MQTTStateManager.getInstance(mqtt.engine.server()).getSessionState("stored");
+        var state = MQTTStateManager.getInstance(mqtt.engine.server()).getSessionStateIfExists("stored");
         state.removeSubscription("near/stored");
         state.addSubscription(
                 SubscriptionItem.of(new MqttTopicSubscription("near/stored::bystander", MqttQoS.AT_LEAST_ONCE), null));

@@ -10,6 +10,7 @@ import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SuppressWarnings("removal") // Artemis has deprecated core federation.
 final class FederationDurabilityPluginTest {
     @Test
     @SuppressWarnings("NullAway") // The plugin does not use the consumer.

@@ -8,8 +8,6 @@
       <excludes>
         <exclude>bin/*</exclude>
         <exclude>container/*</exclude>
-        <exclude>kubernetes/make-secrets</exclude>
-        <exclude>kubernetes/restart-pods</exclude>
       </excludes>
     </fileSet>
     <fileSet>
@@ -18,8 +16,6 @@
       <includes>
         <include>bin/*</include>
         <include>container/*</include>
-        <include>kubernetes/make-secrets</include>
-        <include>kubernetes/restart-pods</include>
       </includes>
       <fileMode>0755</fileMode>
     </fileSet>

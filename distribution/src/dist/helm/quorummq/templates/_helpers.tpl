@@ -22,7 +22,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/part-of: quorummq
 {{- end -}}
 
-{{/* Selects the nodes. There is no label app.kubernetes.io/name, because the plain manifests select their pods by it alone. */}}
+{{/* Selects the nodes. The selector of a StatefulSet cannot be changed. */}}
 {{- define "quorummq.selector" -}}
 {{ include "quorummq.labels" . }}
 app.kubernetes.io/component: node

@@ -60,9 +60,9 @@ final class HelmChartIT {
     @Test
     @LongGroup.Helm
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
-    void releaseWithARolloutJobCanBeUpgradedAndRolledBack() throws Exception {
+    void releaseTakesOverTheVolumesOfThePlainManifests() throws Exception {
         try (var machine = Sandbox.boot(scratch)) {
-            new HelmScenario(machine).runFromChartWithJob();
+            new HelmScenario(machine).runFromManifests();
         }
     }
 

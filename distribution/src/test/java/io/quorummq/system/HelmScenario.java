@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.system.SimulatedKubelet.Stop;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.awaitility.core.ConditionTimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +24,8 @@ final class HelmScenario {
     private static final String UPGRADE = "upgrade quorummq helm/quorummq --reuse-values --set ";
     private static final String SMALL_NODES = " --set heap=256m,javaOptions=-XX:TieredStopAtLevel=1"
             + ",settings.ReplicationPlugin.rehearsals=0,settings.ReplicationPlugin.election-timeout-millis=1500";
+    private static final Pattern MOVE =
+            Pattern.compile("## Moving from the plain manifests.*?```sh\n(.*?)```", Pattern.DOTALL);
     private static final String ROLLOUT_LOGS = "/run/pods/*-rollout-*/log";
 
     private final Sandbox machine;
@@ -96,20 +101,55 @@ final class HelmScenario {
         rollsBackTo(1);
     }
 
-    /** Upgrades from a chart that has a rollout Job instead of the controller, and rolls back to it. */
-    void runFromChartWithJob() throws Exception {
-        machine.run("cp -r helm/quorummq earlier; rm earlier/templates/rollout-controller.yaml");
-        machine.copyResource("rollout-job.yaml", "earlier/templates");
-        helm("install quorummq ./earlier" + SMALL_NODES + ",backup.enabled=true,rollout.partition=2");
+    /** Moves a cluster of the manifests of 0.5.0 to the chart with the manual's commands, and then replaces a pod. */
+    void runFromManifests() throws Exception {
+        startsFromManifests();
+        machine.run(exec("quorummq-0", "quorummq queue create orders"));
+        machine.run(exec("quorummq-0", "quorummq send orders kept"));
+        credential = machine.run("awk '/^AKID/ { print $1, $2 }' secrets/quorummq-0/etc/credential");
+        machine.write("values.yaml", "{replicas: 3, tls: {clients: {enabled: false}}, heap: 256m}");
 
-        upgradeIsRejected("backup.size=1Gi", "PersistentVolumeClaim");
-        awaitUpgradedPod();
-        kubernetes.run("kubectl delete jobs -l app.kubernetes.io/instance=quorummq");
-        rollsBackTo(1);
+        var manual = Files.readString(Path.of("../docs/reference/helm-chart.md"));
+        var commands = MOVE.matcher(manual).results().findFirst().orElseThrow().group(1);
+        start(commands.replace("-n mq", "-n shop"));
+        awaitHelm();
 
-        helm(UPGRADE + "image.tag=next");
-        assertThat(images()).isEqualTo("quorummq:local quorummq:local quorummq:next");
-        rollsBackTo(1);
+        assertThat(nodes()).containsExactlyInAnyOrder("quorummq-0", "quorummq-1", "quorummq-2");
+        assertThat(machine.run(exec("quorummq-1", "cat /var/lib/quorummq/node/etc/broker.xml")))
+                .contains("rehearsals");
+        assertThat(kubernetes
+                        .run("kubectl get pvc -l app.kubernetes.io/instance=quorummq -o name")
+                        .lines())
+                .hasSize(3);
+        machine.copyResource("Send.java", ".");
+        machine.run("java $QUORUMMQ_JAVA_OPTS -cp 'lib/*' Send.java quorummq://quorummq.shop " + credential
+                + " orders new");
+        kubelet.takeStops();
+        helm(UPGRADE + "image.tag=next,rollout.partition=2");
+        assertStoppedOneAtATime("quorummq-2");
+        assertThat(machine.run(exec("quorummq-2", "quorummq receive orders --delete")))
+                .isEqualTo("kept");
+        assertThat(machine.run(exec("quorummq-2", "quorummq receive orders --delete")))
+                .isEqualTo("new");
+    }
+
+    /** The pods run today's program with the entry point of 0.5.0, which they get from their Secret for etc/. */
+    private void startsFromManifests() throws Exception {
+        machine.run("mkdir manifests-0.5.0");
+        for (var file : List.of("quorummq.yaml", "make-secrets", "entry-point")) {
+            machine.copyResource("manifests-0.5.0/" + file, ".");
+        }
+        kubernetes.run("""
+                cd manifests-0.5.0
+                ./make-secrets ../secrets shop
+                sed '/ReplicationPlugin/a <property key="rehearsals" value="0"/>' ../etc/broker.xml >broker.xml
+                sed -i 's|^installation=.*|installation=/opt/quorummq|' entry-point
+                sed -i '/image: quorummq/a\\          command: [sh, /etc/quorummq/etc/entry-point, run]' quorummq.yaml
+                kubectl create secret generic quorummq-etc --from-file broker.xml --from-file entry-point
+                kubectl apply -f ../secrets/nodes.yaml -f ../secrets/bootstrap.yaml -f quorummq.yaml
+                """);
+        until("kubectl get statefulset quorummq -o 'jsonpath={.status.availableReplicas}' | grep 3");
+        kubernetes.run("kubectl delete secret quorummq-bootstrap");
     }
 
     private String portsAfterUpgradeWithoutValues() throws Exception {
@@ -332,16 +372,19 @@ final class HelmScenario {
     }
 
     private void startHelm(String arguments) throws Exception {
-        LOG.info("helm {}", arguments);
-        kubernetes.run("rm -f helm.exit; { set +e; helm " + arguments
-                + " --wait --wait-for-jobs --timeout 20m; echo $? >helm.exit; } >helm.log 2>&1 &");
+        start("helm " + arguments + " --wait --timeout 20m");
+    }
+
+    /** Runs a script in the background, because it may wait for the kubelet. */
+    private void start(String script) throws Exception {
+        LOG.info("{}", script);
+        kubernetes.run("rm -f helm.exit; { set +e; (set -e; " + script + "); echo $? >helm.exit; } >helm.log 2>&1 &");
     }
 
     private void awaitHelm() throws Exception {
         until("test -s helm.exit");
         assertThat(machine.run("cat helm.exit")).as(machine.run("cat helm.log")).isEqualTo("0");
-        assertThat(kubernetes.run(
-                        "kubectl get deployments,jobs -o 'jsonpath={..status.readyReplicas}{..status.succeeded}'"))
+        assertThat(kubernetes.run("kubectl get deployments -o 'jsonpath={..status.readyReplicas}'"))
                 .as("the rollout that Helm has waited for")
                 .isEqualTo("1");
     }

@@ -26,7 +26,6 @@ final class SimulatedPod {
     private boolean isRunning;
     private boolean isStarted;
     private boolean isReady;
-    private boolean isSucceeded;
 
     SimulatedPod(LocalKubernetes kubernetes, YamlValue pod) {
         this.kubernetes = kubernetes;
@@ -49,7 +48,7 @@ final class SimulatedPod {
     }
 
     boolean isDueToStart() {
-        return !isRunning && !isSucceeded && Instant.now().isAfter(nextStart);
+        return !isRunning && Instant.now().isAfter(nextStart);
     }
 
     /** Starts the container at the given host number of the sandbox's network. */
@@ -146,8 +145,6 @@ final class SimulatedPod {
         if (!exitCode.isEmpty()) {
             machine.attempt("ip link delete pod" + address.substring(LocalKubernetes.NETWORK.length()));
             isRunning = false;
-            isSucceeded =
-                    exitCode.equals("0") && !pod.text("spec.restartPolicy").equals("Always");
             nextStart = Instant.now().plus(RESTART_DELAY);
         }
         isStarted = isRunning && (isStarted || passes("startupProbe"));
@@ -175,20 +172,12 @@ final class SimulatedPod {
 
     /** Returns the patch of the pod's status that a kubelet would send. */
     String status() {
-        var state =
-                isRunning ? "\"running\": {}" : isSucceeded ? "\"terminated\": {\"exitCode\": 0}" : "\"waiting\": {}";
+        var state = isRunning ? "\"running\": {}" : "\"waiting\": {}";
         return """
-                {"status": {"phase": "%s", "podIP": "%s", "podIPs": [{"ip": "%2$s"}],
+                {"status": {"phase": "Running", "podIP": "%s", "podIPs": [{"ip": "%1$s"}],
                   "conditions": [{"type": "Ready", "status": "%s"}],
                   "containerStatuses": [{"name": "%s", "ready": %s, "started": %s, "state": {%s}}]}}
-                """.formatted(
-                        isSucceeded ? "Succeeded" : "Running",
-                        address,
-                        isReady ? "True" : "False",
-                        container.text("name"),
-                        isReady,
-                        isStarted,
-                        state);
+                """.formatted(address, isReady ? "True" : "False", container.text("name"), isReady, isStarted, state);
     }
 
     boolean hasAddress() {

@@ -13,6 +13,7 @@ import io.quorummq.node.monitoring.ClockSkewMonitor;
 import io.quorummq.replication.identity.AdmissionRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -57,7 +58,8 @@ record StatusSources(
                 data.getTotalSpace(),
                 admin.announcedConsole(),
                 MemoryStatus.of(node.alarm()),
-                StatusSources.class.getPackage().getImplementationVersion(),
+                Objects.requireNonNullElse(
+                        StatusSources.class.getPackage().getImplementationVersion(), "(not packaged)"),
                 backupAge.get().map(Duration::toSeconds).orElse(null));
     }
 

@@ -48,11 +48,7 @@ final class PureJavaCrc32CTest {
             var originalSum = (Checksum) original.getConstructor().newInstance();
             originalSum.update(DIGITS, 0, DIGITS.length);
 
-            assertThat(PureJavaCrc32C.class
-                            .getProtectionDomain()
-                            .getCodeSource()
-                            .getLocation())
-                    .isNotEqualTo(ratisJar);
+            assertThat(PureJavaCrc32C.class.getDeclaredFields()).anyMatch(field -> field.getType() == CRC32C.class);
             assertThat(originalSum.getValue()).isEqualTo(SUM_OF_DIGITS);
             assertThat(publicMethods(PureJavaCrc32C.class))
                     .as("Ratis changed PureJavaCrc32C; adapt or remove the class that shadows it")

@@ -136,8 +136,8 @@ public final class SourceBrokerLocator {
         var version = ArtemisVersion.of(directory);
         if (version.isPresent() && version.get().compareTo(ArtemisVersion.NEWEST_IMPORTABLE) > 0) {
             throw new ConfigurationException(directory + " belongs to Artemis " + version.get()
-                    + ", which is newer than the last supported version  " + ArtemisVersion.NEWEST_IMPORTABLE
-                    + ". Use a newer QuorumMQ");
+                    + ", which is newer than the last supported version " + ArtemisVersion.NEWEST_IMPORTABLE
+                    + ". Move its messages with a bridge; see docs/migration/from-artemis.md");
         }
     }
 }

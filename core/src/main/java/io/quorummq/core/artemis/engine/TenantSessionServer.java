@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.extension.ArtemisFields;
+import io.quorummq.core.artemis.gateway.login.CoreVersion;
 import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.message.convert.RequestIdTranslator;
 import io.quorummq.core.artemis.protocol.session.ClientAdmission;
@@ -26,6 +27,7 @@ import org.apache.activemq.artemis.core.security.SecurityStore;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
 import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
+import org.apache.activemq.artemis.core.version.Version;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,11 @@ abstract class TenantSessionServer extends ActiveMQServerImpl {
     abstract SessionCallback wrapCallback(SessionCallback callback, RemotingConnection connection);
 
     abstract RequestIdTranslator requestIds();
+
+    @Override
+    public Version getVersion() {
+        return CoreVersion.ANNOUNCED;
+    }
 
     SendPolicy sendPolicy() {
         return sendPolicy;

@@ -25,6 +25,7 @@ import org.apache.activemq.artemis.api.core.client.FailoverEventType;
 import org.apache.activemq.artemis.api.core.client.ServerLocator;
 import org.apache.activemq.artemis.core.client.impl.ClientConsumerInternal;
 import org.apache.activemq.artemis.core.client.impl.ClientSessionInternal;
+import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.protocol.core.impl.ActiveMQSessionContext;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CreateQueueMessage_V2;
 import org.junit.jupiter.api.AfterEach;
@@ -82,6 +83,16 @@ final class ReconnectTokensTest {
 
         assertThat(twin.queueQuery(ORDERS).getConsumerCount()).isEqualTo(2);
         assertThat(consumer.receive(60_000)).isNotNull();
+    }
+
+    /** A client asks the next leader for the version that it was told, and a bridge chooses its records by that of the connection. */
+    @Test
+    void clientIsToldAVersionThatTheLastReleaseAccepts() throws Exception {
+        reconnect();
+
+        assertThat(session.getVersion()).isEqualTo(136);
+        var connection = (CoreRemotingConnection) ((ClientSessionInternal) session).getConnection();
+        assertThat(connection.getChannelVersion()).isEqualTo(136);
     }
 
     @Test

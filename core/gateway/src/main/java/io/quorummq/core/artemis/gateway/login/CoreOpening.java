@@ -21,7 +21,6 @@ import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ConnectRes
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CreateSessionMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ReattachSessionResponseMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SubscribeClusterTopologyUpdatesMessageV2;
-import org.apache.activemq.artemis.utils.VersionLoader;
 
 /**
  * Answers a core client until it creates its first session. Of the packets before that, the engine gets only the first
@@ -104,7 +103,7 @@ final class CoreOpening implements Opening {
     }
 
     private static int serverVersion() {
-        return VersionLoader.getVersion().getIncrementingVersion();
+        return CoreVersion.ANNOUNCED.getIncrementingVersion();
     }
 
     @Override

@@ -11,9 +11,7 @@ import org.apache.activemq.artemis.core.persistence.CoreMessageObjectPools;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServerLogger;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
-import org.apache.activemq.artemis.protocol.amqp.util.TLSEncode;
 import org.apache.qpid.proton.amqp.messaging.Header;
-import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,27 +73,6 @@ public final class CopyableAmqpMessage extends AMQPLargeMessage {
         }
         message.setReencoded(record.readable() && record.readBoolean());
         return message;
-    }
-
-    @Override
-    protected synchronized void scanMessageData(ReadableBuffer data) {
-        super.scanMessageData(data);
-        if (applicationPropertiesPosition >= 0) {
-            remainingBodyPosition = positionAfter(data, applicationPropertiesPosition);
-        }
-    }
-
-    /** Returns where the next section begins, or -1. Artemis trusts the declared size of the application properties, which can be wrong. */
-    static int positionAfter(ReadableBuffer data, int section) {
-        var rest = data.duplicate().position(section);
-        var decoder = TLSEncode.getDecoder();
-        decoder.setBuffer(rest);
-        try {
-            decoder.readConstructor().skipValue();
-            return rest.hasRemaining() ? rest.position() : VALUE_NOT_PRESENT;
-        } finally {
-            decoder.setBuffer(null);
-        }
     }
 
     /** Artemis reads the unsigned priority of the header as a signed one. */

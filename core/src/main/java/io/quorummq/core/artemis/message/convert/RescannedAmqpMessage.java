@@ -44,9 +44,6 @@ final class RescannedAmqpMessage extends AMQPLargeMessage {
         }
         var head = ReadableBuffer.ByteBufferReader.wrap(bytes);
         scanMessageData(head);
-        if (applicationPropertiesPosition >= 0) {
-            remainingBodyPosition = CopyableAmqpMessage.positionAfter(head, applicationPropertiesPosition);
-        }
         lazyDecodeApplicationProperties(head);
         if (remainingBodyPosition < 0) {
             remainingBodyPosition = head.limit();

@@ -91,11 +91,29 @@ public final class AmqpDecoder extends DecoderImpl {
         var start = in.position();
         impliedValues = 0;
         var type = in.get() == EncodingCodes.DESCRIBED_TYPE_INDICATOR ? definedTypes.get(value(Place.BODY, 0)) : null;
-        if (type != null) {
+        if (type != null && !(type.getTypeClass() == ApplicationProperties.class && hasWrongSize())) {
             return type;
         }
+        var content = in.position();
         in.position(start);
-        return new AnyType<>(Object.class);
+        return type == null ? new AnyType<>(Object.class) : new WronglySized<>(type, content);
+    }
+
+    /** Returns whether the next value is a list or map that does not end where its size says. */
+    private boolean hasWrongSize() {
+        var in = getBuffer();
+        var start = in.position();
+        try {
+            skip(true);
+            var end = in.position();
+            var code = in.position(start).get();
+            return isListOrMap(code) && number(code) != end - in.position();
+        } catch (RuntimeException malformed) {
+            return false;
+        } finally {
+            in.position(start);
+            impliedValues = 0;
+        }
     }
 
     @Override
@@ -327,6 +345,33 @@ public final class AmqpDecoder extends DecoderImpl {
         @Override
         public Class<T> getTypeClass() {
             return type;
+        }
+    }
+
+    /**
+     * Application properties whose descriptor is left unread. Artemis finds the body by their declared size if the buffer is at their
+     * map, and otherwise calls {@link #skipValue}.
+     */
+    private final class WronglySized<T> extends AnyType<T> {
+        private final DefinedType<T> section;
+        private final int mapPosition;
+
+        WronglySized(DefinedType<T> section, int mapPosition) {
+            super(section.getTypeClass());
+            this.section = section;
+            this.mapPosition = mapPosition;
+        }
+
+        @Override
+        public T readValue() {
+            getBuffer().position(mapPosition);
+            return section.readValue();
+        }
+
+        @Override
+        public void skipValue() {
+            getBuffer().position(mapPosition);
+            section.skipValue();
         }
     }
 

@@ -6,21 +6,28 @@ import static io.quorummq.core.artemis.engine.NestedAmqp.PROPERTIES;
 import static io.quorummq.core.artemis.engine.NestedAmqp.hex;
 import static io.quorummq.core.artemis.engine.NestedAmqp.join;
 import static io.quorummq.core.artemis.engine.NestedAmqp.mapSection;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.engine.AmqpClient;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.artemis.message.MessageEncoding;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.qpid.protonj2.client.Message;
 import org.apache.qpid.protonj2.client.SenderOptions;
 import org.apache.qpid.protonj2.types.UnknownDescribedType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the broker reads what it stores, and changes no value when it encodes an AMQP message again. */
 final class AmqpEncodingsTest {
@@ -91,6 +98,51 @@ final class AmqpEncodingsTest {
                             .endsWith(body);
                 }
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "c10102a1017841", // Too small
+                "c10d02a1017841", // Ends within the body
+                "c11a02a1017841", // Ends after the message
+                "d10000000400000002a1017841"
+            })
+    void wrongSizeOfThePropertiesDoesNotDamageASmallMessage(String map) throws Exception {
+        var text = "the whole body";
+        var body = join(hex("005377a10e"), text.getBytes(UTF_8));
+        var nonDurable = join(hex("005374" + map), body);
+        var durable = join(hex("005370c0020141"), nonDurable);
+        try (var engine = TestEngine.inMemory(home)) {
+            for (var queue : List.of("http", "core", "moved")) {
+                PoisonMessageTest.sendAccepted(engine, queue, List.of(nonDurable, durable));
+            }
+
+            engine.restart();
+
+            assertThat(engine.take("http", 2)).containsExactly(text, text);
+            try (var connection = engine.core()) {
+                var session = connection.createSession();
+                var consumer = session.createConsumer(session.createQueue("core"), "x = TRUE");
+                connection.start();
+                assertThat(consumer.receive(20_000).getBody(String.class)).isEqualTo(text);
+                assertThat(consumer.receive(20_000).getBody(String.class)).isEqualTo(text);
+            }
+            try (var client = new AmqpClient(engine);
+                    var receiver = client.connection().openReceiver("orders")) {
+                receiver.openFuture().get(20, SECONDS);
+                var filter = FilterImpl.createFilter("x = TRUE");
+                engine.gate("moved").moveReferences(filter, SimpleString.of("orders"), null);
+                for (var i = 0; i < 2; i++) {
+                    assertThat(receiver.receive(20, SECONDS).rawInputStream().readAllBytes())
+                            .endsWith(nonDurable);
+                }
+            }
+            var changed = new AMQPStandardMessage(0, durable, null);
+            changed.putIntProperty("y", 1);
+            MessageEncoding.update(changed);
+            assertThat(changed.getSendBuffer(1, null).array()).endsWith(join(hex("a101795401"), body));
         }
     }
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.gateway.login;
 
+import java.util.stream.IntStream;
 import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
 import org.apache.activemq.artemis.core.version.Version;
 import org.apache.activemq.artemis.core.version.impl.VersionImpl;
 import org.apache.activemq.artemis.utils.VersionLoader;
-import java.util.stream.IntStream;
 
 /** The version of the core protocol that gateways and engines announce to clients. */
 public final class CoreVersion {

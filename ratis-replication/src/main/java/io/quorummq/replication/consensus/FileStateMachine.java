@@ -240,12 +240,14 @@ final class FileStateMachine extends BaseStateMachine {
                                 .build());
                 keptConfigurationIndex = RaftConfigurationFiles.keptIndex(directory);
             } catch (IOException e) {
-                halt.halt(
-                        HaltHandler.LOG_FAILED,
-                        "shard " + shard + ": failed to persist the membership configuration: " + e,
-                        e);
+                configurationFailed(e);
             }
         }
+    }
+
+    private void configurationFailed(IOException e) {
+        halt.halt(
+                HaltHandler.LOG_FAILED, "shard " + shard + ": failed to persist the membership configuration: " + e, e);
     }
 
     /**
@@ -314,8 +316,21 @@ final class FileStateMachine extends BaseStateMachine {
         if (!closing) {
             expectClose();
             events.closedByRatis();
+            reportFullDisk();
         }
         state.close();
+    }
+
+    /** Ratis gives no cause when it fails to write the configuration, and only a full disk lets the node return by itself. */
+    private void reportFullDisk() {
+        var directory = currentDirectory;
+        try {
+            if (directory != null) {
+                RaftConfigurationFiles.requireLastWriteFitted(directory);
+            }
+        } catch (IOException e) {
+            configurationFailed(e);
+        }
     }
 
     /** Reports that Ratis closed the group because this node is not a member of it. */

@@ -108,6 +108,14 @@ final class RaftConfigurationFiles {
         Files.deleteIfExists(current.resolve(BOOTSTRAP));
     }
 
+    /** Throws if Ratis has left its file empty. Only a write that found no space does that; a failed fsync keeps the old file. */
+    static void requireLastWriteFitted(Path current) throws IOException {
+        var file = current.resolve(APPLIED);
+        if (Files.exists(file) && Files.size(file) == 0) {
+            throw new IOException(file + ": No space left on device");
+        }
+    }
+
     /** Returns the last applied configuration, or empty if none has been applied yet. Throws if the file is unreadable. */
     static Optional<List<Member>> applied(Path current) throws IOException {
         restore(current);

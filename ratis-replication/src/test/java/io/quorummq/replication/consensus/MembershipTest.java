@@ -340,6 +340,26 @@ final class MembershipTest {
         }
     }
 
+    /** Simulates a full disk, on which Ratis empties its file, closes the group and tells nobody why. */
+    @Test
+    void failedWriteOfConfigurationIsReportedAsFullDiskAndNodeReturns() throws Exception {
+        try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings()).form()) {
+            var node = cluster.leader();
+            Files.write(node.log().resolve("raft-meta.conf"), new byte[0]);
+            var obstacle = Files.createDirectory(node.log().resolve("raft-meta.conf.tmp"));
+            var members = List.of(node.member, cluster.joining("n2", null).member);
+
+            var _ = node.raft.membership().change(List.of(node.member), members);
+
+            await().atMost(TestCluster.PATIENCE).until(() -> !node.halts.isEmpty());
+            assertThat(node.haltCauses.getFirst()).hasMessageContaining("No space left on device");
+            node.raft.close();
+            Files.delete(obstacle);
+            node.raft.open(RaftMember.StartupMode.RESTART);
+            assertThat(cluster.leader().raft.membership().members()).isEqualTo(members);
+        }
+    }
+
     /** Simulates a start on a full disk before the first election: Ratis leaves its file of initial members empty. */
     @Test
     void startsAfterFailedWriteOfInitialMembers() throws Exception {

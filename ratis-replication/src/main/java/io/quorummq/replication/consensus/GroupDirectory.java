@@ -57,8 +57,9 @@ final class GroupDirectory {
     /** Validates and prepares the directory. Throws if this node must not participate with its contents. */
     StoredGroupState prepare(StartupMode formation) throws IOException {
         check(formation);
-        var last = RaftConfigurationFiles.applied(current());
         var log = RaftLogValidator.repair(current());
+        RaftConfigurationFiles.deleteFailedFirstWrite(current(), log);
+        var last = RaftConfigurationFiles.applied(current());
         node.requirePort();
         RaftConfigurationFiles.deleteBootstrap(current());
         OwnerOnlyFiles.createDirectory(raft);

@@ -108,6 +108,14 @@ final class RaftConfigurationFiles {
         Files.deleteIfExists(current.resolve(BOOTSTRAP));
     }
 
+    /** Deletes the empty file that a full disk leaves before there is a copy. A log that was never purged has every configuration. */
+    static void deleteFailedFirstWrite(Path current, RaftLogValidator.Extent log) throws IOException {
+        var file = current.resolve(APPLIED);
+        if (log.first() <= 0 && Files.notExists(current.resolve(KEPT)) && Files.exists(file) && Files.size(file) == 0) {
+            Files.delete(file);
+        }
+    }
+
     /** Throws if Ratis has left its file empty. Only a write that found no space does that; a failed fsync keeps the old file. */
     static void requireLastWriteFitted(Path current) throws IOException {
         var file = current.resolve(APPLIED);

@@ -25,6 +25,8 @@ import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests adding, replacing and removing nodes while the Raft group is running. */
 @Tag("slow")
@@ -360,15 +362,16 @@ final class MembershipTest {
         }
     }
 
-    /** Simulates a start on a full disk before the first election: Ratis leaves its file of initial members empty. */
-    @Test
-    void startsAfterFailedWriteOfInitialMembers() throws Exception {
+    /** Simulates a full disk before or during the first election: Ratis leaves one of its files of members empty. */
+    @ParameterizedTest
+    @ValueSource(strings = {"raft-meta.bootstrap", "raft-meta.conf"})
+    void startsAfterFailedFirstWriteOfMembers(String file) throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.singleNodeSettings()).form()) {
             var node = cluster.leader();
             node.raft.close();
             Files.delete(node.log().resolve("raft-meta.conf.kept"));
             Files.delete(node.log().resolve("raft-meta.conf"));
-            Files.write(node.log().resolve("raft-meta.bootstrap"), new byte[0]);
+            Files.write(node.log().resolve(file), new byte[0]);
 
             node.raft.open(RaftMember.StartupMode.RESTART);
 

@@ -60,8 +60,13 @@ final class FormationOverTlsTest {
     @BeforeEach
     void createInstances() throws Exception {
         var nodes = new LinkedHashMap<String, PlannedNode>();
-        for (var label : List.of("n1", "n2", "n3")) {
-            nodes.put(label, new PlannedNode(new NodeAddress("127.0.0.1", freePort()), PortSettings.USUAL));
+        // All three are open at once, because a port that is closed may be handed out again.
+        try (var first = onFreePort();
+                var second = onFreePort();
+                var third = onFreePort()) {
+            for (var socket : List.of(first, second, third)) {
+                nodes.put("n" + (nodes.size() + 1), new PlannedNode(new NodeAddress("127.0.0.1", socket.getLocalPort()), PortSettings.USUAL));
+            }
         }
         homes = maker().create(directory.resolve("c"), new ClusterPlan(nodes, true));
     }
@@ -124,9 +129,7 @@ final class FormationOverTlsTest {
                 InstantSource.system());
     }
 
-    private static int freePort() throws Exception {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+    private static ServerSocket onFreePort() throws Exception {
+        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     }
 }

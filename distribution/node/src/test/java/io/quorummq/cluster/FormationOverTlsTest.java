@@ -65,7 +65,9 @@ final class FormationOverTlsTest {
                 var second = onFreePort();
                 var third = onFreePort()) {
             for (var socket : List.of(first, second, third)) {
-                nodes.put("n" + (nodes.size() + 1), new PlannedNode(new NodeAddress("127.0.0.1", socket.getLocalPort()), PortSettings.USUAL));
+                nodes.put(
+                        "n" + (nodes.size() + 1),
+                        new PlannedNode(new NodeAddress("127.0.0.1", socket.getLocalPort()), PortSettings.USUAL));
             }
         }
         homes = maker().create(directory.resolve("c"), new ClusterPlan(nodes, true));

@@ -208,8 +208,8 @@ final class ClientLoginTest {
     @ParameterizedTest
     @EnumSource
     void changedCredentialCanNoLongerSendOnOpenConnection(JmsClient client) throws JMSException {
-        try (var connection = client.factory(broker.port()).createConnection("AKIDknown", "the-right-key");
-                var session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
+        try (var connection = client.factory(broker.port()).createConnection("AKIDknown", "the-right-key")) {
+            var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
             var producer = session.createProducer(session.createQueue("q"));
             producer.send(session.createTextMessage("before"));
 
@@ -225,8 +225,8 @@ final class ClientLoginTest {
     @ParameterizedTest
     @EnumSource
     void oldKeyStaysValidAlongsideNewKeyUntilRemoved(JmsClient client) throws JMSException {
-        try (var connection = client.factory(broker.port()).createConnection("AKIDknown", "the-right-key");
-                var session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
+        try (var connection = client.factory(broker.port()).createConnection("AKIDknown", "the-right-key")) {
+            var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
             var producer = session.createProducer(session.createQueue("q"));
             var both = KNOWN.withKey("a-new-key");
 
@@ -249,8 +249,8 @@ final class ClientLoginTest {
     void verifiersAcceptBothKeysButNotThemselvesAndKeepOpenConnections(JmsClient client) throws JMSException {
         var plain = new Credential("shop", "the-right-key").withRoles(List.of(Credential.ADMINISTRATOR));
         credentials.put("shop", plain);
-        try (var connection = client.factory(broker.port()).createConnection("shop", "the-right-key");
-                var session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
+        try (var connection = client.factory(broker.port()).createConnection("shop", "the-right-key")) {
+            var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
             var producer = session.createProducer(session.createQueue("q"));
             var random = new SecureRandom();
             var both = StoredKeys.withVerifiers(

@@ -82,7 +82,7 @@ final class QueueOperatorCommandsTest {
                 .containsPattern("listed.b +queue +3 +3 +0 +0 +0 +\\d+ ");
         assertThat(shell.rows("queue list listed.b").get(0).members())
                 .containsKeys("queueId", "queueName")
-                .containsEntry("messages", 3L);
+                .containsEntry("messages", 3);
     }
 
     @Test

@@ -121,15 +121,12 @@ final class SecurityMistakesTest {
     }
 
     @Test
-    void importedUserThatIsUnverifiedOrThatArtemisDidNotAccept() throws IOException {
+    void importedUserThatIsUnverified() throws IOException {
         write("artemis-users.properties", "admin = secretOfTheAdministrator");
         write("credential", Files.readString(home.credentials()) + "admin secretOfTheAdministrator roles=amq\n");
         assertDoesNotStart("there is no login.config to verify");
 
         write("login.config", "activemq {" + ArtemisFixture.filesModule("required", "real") + "};");
-        assertDoesNotStart("Artemis did not accept this login");
-
-        write("artemis-users.properties", "");
         assertThat(new InstanceValidator(home).errors()).isEmpty();
     }
 

@@ -271,6 +271,7 @@ final class ActionMatrix {
             Map.entry("run", "starts the node of the table"),
             Map.entry("create", "makes the home of a node"),
             Map.entry("demo", "has a cluster of its own"),
+            Map.entry("bench", "uses queues of its own"),
             Map.entry("shard recover", "needs a shard without a majority"),
             Map.entry("cluster resume", "needs a restored cluster"),
             Map.entry("standby create", "needs a second site"),

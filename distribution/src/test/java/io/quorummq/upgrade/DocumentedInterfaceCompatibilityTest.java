@@ -95,7 +95,7 @@ final class DocumentedInterfaceCompatibilityTest {
                 // No cluster spreads tenants by itself any longer.
                 former.remove("automaticSpread");
                 // The upgrade steps name the metrics that replace it.
-                former.remove("quorummq_queue_moved");
+                former.remove("quorummq_queue_moved{queue,state}");
                 if (CLUSTER_STATUS.contains(request)) {
                     // A node reads its version from the manifest of its JAR file, which a node in this process lacks.
                     former.remove("version");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the test tools are not part of the installation, and can be run against any. */
-final class TestToolsIT {
+final class SeparateTestToolsIT {
     private static final Path CLASSES = Path.of("test-tools/target/classes");
 
     @TempDir

@@ -4,10 +4,13 @@ package io.quorummq.core.artemis.engine;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.ReplacingQueue;
 import io.quorummq.core.artemis.queue.catalog.QueueRecords;
 import io.quorummq.core.artemis.storage.PageRecount;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.Pair;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -157,7 +161,11 @@ final class EngineJournalLoader extends PostOfficeJournalLoader {
             var delayed = handOnSchedules(queue.getValue());
             var gate = context.queues().find(queue.getKey());
             gate.ifPresent(loading -> loading.due().load(delayed));
-            super.handleAddMessage(Map.of(queue.getKey(), queue.getValue()));
+            var mayReplace = gate.isEmpty()
+                    && !delayed.isEmpty()
+                    && postOffice.findQueue(queue.getKey()) instanceof ReplacingQueue;
+            super.handleAddMessage(
+                    Map.of(queue.getKey(), mayReplace ? delayedLast(queue.getValue(), delayed) : queue.getValue()));
             gate.ifPresent(loaded -> loaded.due().load(Set.of()));
         }
     }
@@ -207,5 +215,21 @@ final class EngineJournalLoader extends PostOfficeJournalLoader {
             }
         });
         return delayed;
+    }
+
+    /**
+     * Orders the records of a last-value queue. A delayed value that has become due since the stop appears as soon as it is
+     * loaded, and would be replaced by an older one that follows it in the journal.
+     */
+    private static Map<Long, AddMessageRecord> delayedLast(Map<Long, AddMessageRecord> records, Set<Long> delayed) {
+        ToLongFunction<Map.Entry<Long, AddMessageRecord>> firstDueMillis =
+                entry -> delayed.contains(entry.getKey()) && entry.getValue().getDeliveryCount() == 0
+                        ? MessageMapper.dueMillis(entry.getValue().getMessage())
+                        : 0;
+        var ordered = new LinkedHashMap<Long, AddMessageRecord>();
+        records.entrySet().stream()
+                .sorted(Comparator.comparingLong(firstDueMillis))
+                .forEachOrdered(entry -> ordered.put(entry.getKey(), entry.getValue()));
+        return ordered;
     }
 }

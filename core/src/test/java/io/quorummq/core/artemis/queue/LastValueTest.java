@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.engine.TestEngine;
@@ -204,6 +205,30 @@ final class LastValueTest {
 
         assertThat(drain()).containsExactly("current");
         assertThat(queue().getScheduledCount()).isOne();
+    }
+
+    @Test
+    void valueThatBecomesDueDuringARestartReplacesTheCurrentOne() throws Exception {
+        start(Duration.ZERO);
+        var due = Instant.now().plusSeconds(3);
+        send("delayed", due.toEpochMilli());
+        // Loading these takes long enough for the delayed value to appear before the current one.
+        try (var session = connection.createSession(Session.SESSION_TRANSACTED)) {
+            var producer = session.createProducer(session.createQueue("prices"));
+            for (var i = 0; i < 1000; i++) {
+                producer.send(session.createTextMessage("without a key"));
+            }
+            session.commit();
+        }
+        send("current", 0);
+        assumeThat(queue().getScheduledCount()).isOne();
+
+        connection.close();
+        engine.restartAfter(due);
+        connection = engine.core();
+
+        await().atMost(PATIENCE).until(() -> queue().getMessagesReplaced() == 1);
+        hold("delayed");
     }
 
     @Test

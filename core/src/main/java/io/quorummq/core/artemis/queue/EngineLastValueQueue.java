@@ -185,17 +185,21 @@ final class EngineLastValueQueue extends ReplacingQueue {
                 > 0;
     }
 
-    /** Gives Artemis a filter that matches nothing, because it would drop the delayed messages that match. */
+    /**
+     * Lets Artemis match only on the pages, which it reads without the monitor, so that it keeps those messages in memory with
+     * their new priority. It would drop the delayed messages that match.
+     */
     @Override
     public int changeReferencesPriority(@Nullable Filter filter, byte priority) throws Exception {
         var wanted = MessageProbe.readable(filter);
         var changed = new AtomicInteger();
         var changing = new PredicateMessageFilter(message -> {
-            if (wanted.match(message)) {
-                message.setPriority(priority);
-                changed.incrementAndGet();
+            if (!wanted.match(message)) {
+                return false;
             }
-            return false;
+            message.setPriority(priority);
+            changed.incrementAndGet();
+            return !Thread.holdsLock(this);
         });
         super.changeReferencesPriority(changing, priority);
         return changed.get();

@@ -12,6 +12,8 @@ import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.Message;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,31 @@ final class EvictableMessageTest {
                         .as("%s", protocol)
                         .isEqualTo(8);
             }
+        }
+    }
+
+    @Test
+    void changedPriorityInALastValueQueueSurvivesEviction(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.paging(home);
+                var clients = new ProtocolTestClients(engine)) {
+            var queue = engine.server()
+                    .createQueue(QueueConfiguration.of("prices")
+                            .setRoutingType(RoutingType.ANYCAST)
+                            .setLastValue(true));
+            queue.pause(); // The message stays on its page.
+            queue.getPagingStore().startPaging();
+            clients.send(Protocol.CORE, "prices", "text");
+            await().until(() -> queue.changeReferencesPriority(null, (byte) 8) == 1);
+
+            try (var pages = queue.getPageSubscription().iterator(true)) {
+                engine.pagingMemory().cache().evict((EvictableMessage)
+                        pages.next().getPagedMessage());
+            }
+            queue.resume();
+
+            assertThat(clients.receiveJms(Protocol.CORE, "prices", Message.class)
+                            .getJMSPriority())
+                    .isEqualTo(8);
         }
     }
 }

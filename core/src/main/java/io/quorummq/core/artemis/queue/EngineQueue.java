@@ -163,8 +163,6 @@ public abstract class EngineQueue extends QueueImpl implements BalancedQueue, De
     public void setFilter(@Nullable Filter filter) {
         FilterCorrector.applyToRoute(filter);
         super.setFilter(filter);
-        // Artemis stores the configuration, and leaves the old filter in it.
-        queueConfiguration.setFilterString(filter == null ? null : filter.getFilterString());
     }
 
     /**

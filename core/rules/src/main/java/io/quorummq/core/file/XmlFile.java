@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.file;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.UnsupportedEncodingException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,10 +27,13 @@ public final class XmlFile {
     public static String read(Path file) throws IOException {
         String text;
         try (var declared = XmlStreamReader.builder().setPath(file).get()) {
-            var charset = Charset.forName(declared.getEncoding());
+            // Real UTF-16 is reported with its byte order. The bare name is left over in a file that was saved again.
+            var charset = declared.getEncoding().equals("UTF-16") ? UTF_8 : Charset.forName(declared.getEncoding());
             text = DECLARED_ENCODING
                     .matcher(TextFile.read(Files.newInputStream(file), charset))
                     .replaceFirst("$1UTF-8");
+        } catch (UnsupportedEncodingException e) {
+            throw new IOException("line 1 declares the unknown encoding " + e.getMessage(), e);
         }
         // The declaration is replaced with spaces rather than removed, so that the parser reports correct line numbers.
         return LATE_DECLARATION

@@ -38,7 +38,9 @@ final class TextFileTest {
         "GB18030, GB18030",
         "windows-1252, windows-1252",
         "UTF-8, utf-8",
+        "UTF-8, utf-16",
         "UTF-16, UTF-16",
+        "UTF-16LE, UTF-16",
         "x-UTF-16LE-BOM, UTF-8"
     })
     void xmlFileMayDeclareItsEncoding(String encoding, String declared) throws IOException {
@@ -46,6 +48,13 @@ final class TextFileTest {
         var file = Files.write(directory.resolve("file.xml"), text.getBytes(Charset.forName(encoding)));
 
         assertThat(XmlFile.read(file)).isEqualTo("<?xml version=\"1.0\" encoding=\"UTF-8\"?><name>Grüße</name>");
+    }
+
+    @Test
+    void unknownDeclaredEncodingIsNamed() throws IOException {
+        var file = Files.writeString(directory.resolve("file.xml"), "<?xml version='1.0' encoding='ANSI'?><a/>");
+
+        assertThatThrownBy(() -> XmlFile.read(file)).hasMessageContaining("declares the unknown encoding ANSI");
     }
 
     @Test

@@ -34,8 +34,7 @@ final class PortPlaceholders {
         try {
             return of(XmlFile.read(home.brokerXml()));
         } catch (IOException e) {
-            throw new ConfigurationException(
-                    "failed to determine the node's ports from broker.xml: cannot read " + FileFailure.text(e), e);
+            throw new ConfigurationException(home.brokerXml() + " cannot be read: " + FileFailure.text(e), e);
         }
     }
 

@@ -215,8 +215,10 @@ final class CheckCommandTest {
 
         assertThat(run("check", home.toString())).as(out.toString()).isEqualTo(CliErrorHandler.USAGE);
 
-        assertThat(out.toString().lines())
-                .anySatisfy(line -> assertThat(line).contains(file.toString(), "is not valid UTF-8 text"));
+        assertThat(out.toString().lines().filter(line -> line.contains("is not valid UTF-8 text")))
+                .singleElement()
+                .asString()
+                .contains(file.toString());
     }
 
     @Test

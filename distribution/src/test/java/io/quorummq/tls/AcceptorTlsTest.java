@@ -239,7 +239,8 @@ final class AcceptorTlsTest {
         var other = new TestAuthority("other");
         var key = writeMarked("tls.key", encoding, first.keyPem());
         var certificate = writeMarked("tls.crt", encoding, first.certificatePem());
-        writeMarked("s.pemcfg", encoding, ("source.key=" + key + "\nsource.cert=" + certificate).getBytes(UTF_8));
+        var sources = "source.key=" + key + " \r\nsource.cert=" + certificate + "\t";
+        writeMarked("s.pemcfg", encoding, sources.getBytes(UTF_8));
         writeMarked("s.pem", encoding, first.keyAndCertificatePem());
         writeMarked("ca.pem", encoding, authority.certificatePem(), other.certificatePem());
 

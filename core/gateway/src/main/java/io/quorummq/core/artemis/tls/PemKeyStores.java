@@ -52,7 +52,7 @@ public final class PemKeyStores {
     static List<String> sources(Properties settings) {
         return settings.stringPropertyNames().stream()
                 .filter(name -> name.startsWith(PemConfigUtil.SOURCE_PREFIX))
-                .map(settings::getProperty)
+                .map(name -> settings.getProperty(name).strip())
                 .toList();
     }
 

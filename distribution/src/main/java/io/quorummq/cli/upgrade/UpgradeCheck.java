@@ -51,8 +51,11 @@ public final class UpgradeCheck {
         if (isPending) {
             failure.ifPresent(reason -> lines.add("Upgrade steps %d and %d were not checked: %s"
                     .formatted(UpgradeStep.RETENTION.number(), UpgradeStep.SUBSCRIPTION_OWNERS.number(), reason)));
-            lines.add("CHANGELOG.md explains these steps. Also read steps %d to %d, which an instance does not reveal."
-                    .formatted(UpgradeStep.HELM.number(), UpgradeStep.APPLICATIONS.number()));
+            lines.add("CHANGELOG.md explains these steps. Also read steps %d to %d and step %d, which are not checked."
+                    .formatted(
+                            UpgradeStep.HELM.number(),
+                            UpgradeStep.APPLICATIONS.number(),
+                            UpgradeStep.OLDER_RELEASES.number()));
         }
         return lines;
     }

@@ -45,6 +45,7 @@ final class UpgradeCheckTest {
                 .containsPattern("\\(Roles\\): .*no-roles, AKIDno-roles, empty-roles, writer, AKIDreader, two-keys")
                 .containsPattern("\\(Shared subscriptions\\): .*: sender, AKIDconsumer, mixed")
                 .containsPattern("will be unreadable: ops, no-roles, empty-roles")
+                .contains("Also read steps 11 to 19 and step 21")
                 .doesNotContain("Routing", "STOMP", "OIDC", "Metrics", "Shards");
     }
 

@@ -74,11 +74,7 @@ final class ForwardedMessages {
             return isBroker ? Sender.OTHER : Sender.AMQP;
         }
         if (connection instanceof CoreRemotingConnection) {
-            if (DeletionRules.isJmsSession(server, session)) {
-                return Sender.CORE_JMS;
-            }
-            // A bridge without duplicate detection has no other mark.
-            return preAcknowledges ? Sender.OTHER : Sender.CORE_API;
+            return DeletionRules.isJmsSession(server, session) ? Sender.CORE_JMS : Sender.CORE_API;
         }
         if (OpenWire.PROTOCOL.equals(connection.getProtocolName())) {
             return Sender.CLASSIC;
@@ -87,9 +83,13 @@ final class ForwardedMessages {
     }
 
     /** Returns whether a bridge or Artemis' import tool sends the message. */
-    private static boolean isMoved(Message message) {
+    private boolean isMoved(Message message) {
         return message.containsProperty(Message.HDR_BRIDGE_DUPLICATE_ID)
-                || message.containsProperty(Message.HDR_ROUTE_TO_IDS);
+                || message.containsProperty(Message.HDR_ROUTE_TO_IDS)
+                // A bridge without duplicate detection has no mark other than how it uses its session.
+                || (preAcknowledges
+                        && UnconfirmedProducers.sourceIdOf(message) != 0
+                        && session.getServerConsumers().isEmpty());
     }
 
     /**

@@ -13,6 +13,7 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessageBrokerAccessor;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
+import org.apache.activemq.artemis.reader.MessageUtil;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +52,9 @@ public final class AddedFields {
                             // These describe how the old message was addressed and stored.
                             "_AMQ_PREFIX",
                             "mqtt.message.retain",
-                            "__AMQ_CID_QMQ_"),
+                            // The first producer's id would hide the message from its no-local consumers. The broker's
+                            // internal properties begin with this name too.
+                            "__AMQ_CID"),
                     Stream.concat(Stream.of(ANNOTATIONS), Stream.of("x-opt-routing-type", "x-opt-delivery-"))
                             .map(AMQPMessageSupport.JMS_AMQP_MESSAGE_ANNOTATION_PREFIX::concat))
             .toArray(String[]::new);
@@ -99,11 +102,13 @@ public final class AddedFields {
         return changes;
     }
 
-    /** Cleans the message of a core client. */
+    /** Cleans the message of a core client, except for the connection id, which the JMS library sets itself. */
     public static void removeFrom(CoreMessage message) {
         var suspects = new HashMap<String, Object>(0);
         message.getProperties().forEach((name, value) -> {
-            if (startsWithAny(name, STEMS) && (startsWithAny(name, PROPERTIES) || isConsulted(name))) {
+            if (startsWithAny(name, STEMS)
+                    && !name.equals(MessageUtil.CONNECTION_ID_PROPERTY_NAME)
+                    && (startsWithAny(name, PROPERTIES) || isConsulted(name))) {
                 suspects.put(name.toString(), value);
             }
         });
@@ -201,7 +206,6 @@ public final class AddedFields {
     public static void removeFromFrame(Map<String, String> headers) {
         changesOf(headers)
                 .forEach((name, value) -> headers.compute(name, (key, old) -> value == null ? null : value.toString()));
-        headers.remove("__AMQ_CID"); // It would hide the message from a no-local consumer of the first producer.
         headers.remove("_AMQ_ROUTING_TYPE"); // It would override the destination's.
         var due = headers.remove("_AMQ_SCHED_DELIVERY"); // It would be stored as text, and then rejected.
         if (due != null && !headers.containsKey("AMQ_SCHEDULED_DELAY")) {

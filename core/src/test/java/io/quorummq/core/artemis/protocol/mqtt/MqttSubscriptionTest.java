@@ -81,6 +81,22 @@ final class MqttSubscriptionTest {
     }
 
     @Test
+    void noLocalDoesNotHideAMessageWithTheCopiedIdOfTheClient() throws Exception {
+        var client = mqtt.connect(clean(MQTT_5, "origin"));
+        subscribe(client, "returned", true, 1);
+
+        try (var connection = mqtt.engine.amqp()) {
+            var session = connection.createSession();
+            var copy = session.createTextMessage("copy");
+            copy.setStringProperty("__AMQ_CID", "origin");
+            session.createProducer(session.createTopic("returned")).send(copy);
+        }
+        mqtt.connect().publish("returned", "later");
+
+        assertThat(client.take()).isEqualTo("copy");
+    }
+
+    @Test
     void changingNoLocalResendsNothing() throws Exception {
         var client = mqtt.subscriber("changed");
         mqtt.connect().publish("changed", "unacknowledged");

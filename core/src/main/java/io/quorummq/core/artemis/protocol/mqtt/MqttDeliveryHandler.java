@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
@@ -257,6 +258,7 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
         }
         var isMoved = earlierQos == null
                 && SessionQueueFeeder.isSharedExactlyOnce(subscription)
+                && consumer.getQueue().getRoutingType() == RoutingType.MULTICAST
                 && PublishEncoder.qosOf(ref.getMessage()) == MqttQoS.EXACTLY_ONCE.value()
                 && sessionQueue.move(storedMessage(ref), consumer, subscription, null);
         return isMoved

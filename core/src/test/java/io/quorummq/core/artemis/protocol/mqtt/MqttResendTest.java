@@ -25,6 +25,7 @@ import io.quorummq.core.artemis.engine.MqttTestFixture;
 import io.quorummq.core.artemis.engine.RawMqttClient;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.extension.UnreadableItems;
+import io.quorummq.core.queue.QueueAttributes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -354,6 +355,19 @@ final class MqttResendTest {
         assertThat(mqtt.engine.take("DLQ", 1)).containsExactly("abandoned");
         assertThat(other.takeAll(topic)).isEmpty();
         other.disconnect();
+    }
+
+    @Test
+    void sharedSubscriberOfAQueueReturnsItsQos2MessagesToThat() throws Exception {
+        mqtt.engine.create("work", QueueAttributes.DEFAULT);
+        var worker = mqtt.connect();
+        worker.subscribe("$share/team/work", 2);
+        mqtt.connect().send(message("work", 2, "unfinished").build());
+        worker.receive();
+
+        worker.disconnect();
+
+        assertThat(mqtt.subscriber("work").take()).isEqualTo("unfinished");
     }
 
     @Test

@@ -36,6 +36,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.postoffice.impl.AddressImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -43,6 +44,7 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /**
  * Stores messages directly in a target queue, bypassing the diverts, filters and other queues of its address, and
@@ -60,7 +62,7 @@ record MessageTransferService(
         try (var operation = new StorageOperation(server)) {
             var tx = new TransactionImpl(server.getStorageManager());
             try {
-                route(message, target, tx);
+                route(message, target.getAddress(), target, tx);
             } catch (Exception e) {
                 tx.rollback();
                 ArtemisPluginRejection.throwIfMarked(e);
@@ -125,11 +127,22 @@ record MessageTransferService(
                 var queue = target.local().get();
                 var count = added.merge(queue.getID(), 1, Integer::sum);
                 policy.check(SendPath.MANAGEMENT_MOVE, ApiSend.move(queue, count));
-                route(copyOf(ref), queue, tx);
+                route(copyOf(ref), addressIn(queue, ref.getMessage()), queue, tx);
             } else {
                 forward(copyOf(ref), target, tx);
             }
         }
+    }
+
+    /** A dead letter that returns to a wildcard subscription gets its topic back, which the subscriber may need. */
+    private SimpleString addressIn(Queue target, Message message) {
+        var wildcards = server.getConfiguration().getWildcardConfiguration();
+        var original = SimpleString.of(message.getAnnotationString(Message.HDR_ORIGINAL_ADDRESS));
+        var topic = original == null ? null : CompositeAddress.extractAddressName(original);
+        return topic != null
+                        && new AddressImpl(topic, wildcards).matches(new AddressImpl(target.getAddress(), wildcards))
+                ? topic
+                : target.getAddress();
     }
 
     private Message copyOf(MessageReference ref) throws ActiveMQException {
@@ -154,12 +167,12 @@ record MessageTransferService(
         }
     }
 
-    private void route(Message message, Queue target, Transaction tx) throws Exception {
+    private void route(Message message, SimpleString address, Queue target, Transaction tx) throws Exception {
         var binding = server.getPostOffice().getBinding(target.getName());
         if (binding == null || !target.getID().equals(binding.getID())) {
             throw CmqError.QUEUE_NOT_FOUND.because("queueName", target.getName());
         }
-        message.setAddress(target.getAddress());
+        message.setAddress(address);
         message.setRoutingType(target.getRoutingType());
         MessageEncoding.updateAfterMove(message);
         // Disable duplicate detection, because the target already knows the message's duplicate id from the original

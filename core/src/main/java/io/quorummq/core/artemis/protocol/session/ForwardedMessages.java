@@ -55,11 +55,15 @@ final class ForwardedMessages {
         } else if (sender == Sender.CORE_JMS && message instanceof CoreMessage core) {
             AddedFields.removeFrom(core);
         } else if (sender == Sender.CORE_API && message instanceof CoreMessage core && !isMoved(core)) {
+            var target = address == null ? SimpleString.of(session.getDefaultAddress()) : address;
+            if (mayBeBridged(core)) {
+                return reroute(core, target, routing, true);
+            }
             SubstituteIds.renew(core);
             AddedFields.removeFrom(core);
             if (UnconfirmedProducers.wasReceived(core)) {
                 core.removeProperty(MessageUtil.CONNECTION_ID_PROPERTY_NAME);
-                return reroute(core, address == null ? SimpleString.of(session.getDefaultAddress()) : address, routing);
+                return reroute(core, target, routing, false);
             }
         }
         return routing;
@@ -83,26 +87,30 @@ final class ForwardedMessages {
     }
 
     /** Returns whether a bridge or Artemis' import tool sends the message. */
-    private boolean isMoved(Message message) {
+    private static boolean isMoved(Message message) {
         return message.containsProperty(Message.HDR_BRIDGE_DUPLICATE_ID)
-                || message.containsProperty(Message.HDR_ROUTE_TO_IDS)
-                // A bridge without duplicate detection has no mark other than how it uses its session.
-                || (preAcknowledges
-                        && UnconfirmedProducers.sourceIdOf(message) != 0
-                        && session.getServerConsumers().isEmpty());
+                || message.containsProperty(Message.HDR_ROUTE_TO_IDS);
+    }
+
+    /** A bridge without duplicate detection has no mark other than how it uses its session, and a client may do the same. */
+    private boolean mayBeBridged(Message message) {
+        return preAcknowledges
+                && UnconfirmedProducers.sourceIdOf(message) != 0
+                && session.getServerConsumers().isEmpty();
     }
 
     /**
      * The Core API keeps the routing type of a received message, so the type yields to an address that lacks it. A topic
-     * could drop the message, so it is preferred to a queue only if the application has set the type.
+     * could drop the message, so it is preferred to a queue only if the application or a bridge has chosen the type.
      */
-    private @Nullable RoutingType reroute(Message message, @Nullable SimpleString address, RoutingType routing) {
+    private @Nullable RoutingType reroute(
+            Message message, @Nullable SimpleString address, RoutingType routing, boolean mayBeBridged) {
         if (address == null
                 || routing == null
                 || (routing == RoutingType.MULTICAST && !InheritedRoutingType.isIn(message))) {
             return routing;
         }
-        var fallback = routing == RoutingType.ANYCAST ? routing : null;
+        var fallback = routing == RoutingType.ANYCAST || mayBeBridged ? routing : null;
         var name = CompositeAddress.extractAddressName(session.removePrefix(address));
         if (session.shardRules().isRemote(name)) {
             message.setRoutingType(null); // The owner then corrects the type.

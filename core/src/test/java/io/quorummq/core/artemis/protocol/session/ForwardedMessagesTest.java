@@ -35,13 +35,16 @@ final class ForwardedMessagesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "MULTICAST, ANYCAST, false, false",
-        "MULTICAST, ANYCAST, true, false",
-        "ANYCAST, MULTICAST, true, false",
-        "MULTICAST, ANYCAST, true, true"
+        "MULTICAST, ANYCAST, false, false, false",
+        "MULTICAST, ANYCAST, true, false, false",
+        "ANYCAST, MULTICAST, true, false, false",
+        "MULTICAST, ANYCAST, true, true, true",
+        "MULTICAST, ANYCAST, true, true, false",
+        "ANYCAST, MULTICAST, true, true, false"
     })
     void messageArrivesAtTheOtherKindOfDestination(
-            RoutingType from, RoutingType to, boolean preAcknowledges, boolean isAsynchronous) throws Exception {
+            RoutingType from, RoutingType to, boolean preAcknowledges, boolean isAsynchronous, boolean sharesSession)
+            throws Exception {
         var url = "tcp://127.0.0.1:" + engine.port() + (isAsynchronous ? "?confirmationWindowSize=1024" : "");
         try (var locator = ActiveMQClient.createServerLocator(url)) {
             var connection = locator.createSessionFactory();
@@ -51,10 +54,11 @@ final class ForwardedMessagesTest {
             receiving.createProducer(source).send(receiving.createMessage(true).setRoutingType(from));
             var received = receiving.createConsumer(source).receive(30_000);
 
+            var producer = (sharesSession ? receiving : open(connection, preAcknowledges)).createProducer(target);
             if (isAsynchronous) {
-                receiving.createProducer(target).send(received, _ -> {});
+                producer.send(received, _ -> {});
             } else {
-                open(connection, preAcknowledges).createProducer(target).send(received);
+                producer.send(received);
             }
 
             assertThat(receiving.createConsumer(target).receive(10_000)).isNotNull();

@@ -37,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @LongGroup.Clients
 final class LoadBalancerIT {
+    private static final Path TEST_TOOLS = Path.of("test-tools/target/classes").toAbsolutePath();
+
     @TempDir
     Path directory;
 
@@ -71,7 +73,7 @@ final class LoadBalancerIT {
                     createBacklogQueue(proxy, credential);
                     var follower = cluster.followers().get(0);
                     admitOthers(cluster, proxy, follower, false);
-                    clients.start(spring, libraries + "/*");
+                    clients.start(spring, libraries + "/*:" + TEST_TOOLS);
                     clients.awaitProgress("Through the follower " + follower);
 
                     killFollower(cluster, proxy, clients, follower);

@@ -3,6 +3,7 @@ package io.quorummq.openwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.qcloud.cmq.Account;
 import com.qcloud.cmq.CMQServerException;
@@ -83,8 +84,9 @@ final class MultiProtocolTopicTest {
 
             producer.send(session.createTextMessage("late"));
 
-            assertThat(admin.queueQuery(SimpleString.of("qualified-reader")).getMessageCount())
-                    .isOne();
+            // On another shard, the send is confirmed while it is still in the outbox.
+            var reader = SimpleString.of("qualified-reader");
+            await().until(() -> admin.queueQuery(reader).getMessageCount() == 1);
         }
     }
 

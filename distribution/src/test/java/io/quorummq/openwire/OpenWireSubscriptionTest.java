@@ -9,6 +9,7 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +57,23 @@ final class OpenWireSubscriptionTest {
             }
             session.unsubscribe("d");
             assertThatThrownBy(() -> session.unsubscribe("d")).isInstanceOf(JMSException.class);
+        }
+    }
+
+    @Test
+    void subscriberOfAnotherTopicLeavesANamesakeAlone() throws Exception {
+        try (var first = connect("qpid", "namesake");
+                var second = connect("classic", "namesake.eu")) {
+            var session = first.createSession();
+            var topic = session.createTopic("namesakes");
+            session.createDurableSubscriber(topic, "eu.orders").close();
+            session.createProducer(topic).send(session.createTextMessage("waiting"));
+
+            var other = second.createSession();
+            other.createDurableSubscriber(other.createTopic("namesakes-other"), "orders");
+
+            assertThat(session.createDurableSubscriber(topic, "eu.orders").receive(PATIENCE))
+                    .isNotNull();
         }
     }
 }

@@ -65,7 +65,12 @@ public final class SessionSubscriptions {
     private volatile @Nullable Lookup irreplaceable;
 
     private record Lookup(
-            SimpleString requested, SimpleString actual, QueueQueryResult found, boolean followsTopicQuery) {}
+            SimpleString requested, SimpleString actual, QueueQueryResult found, boolean followsTopicQuery) {
+        /** AMQP does not escape dots, so the name that it gives a subscription of another topic may be another client's. */
+        boolean isNamesakeFor(SimpleString topic) {
+            return !actual.equals(requested) && !topic.equals(found.getAddress());
+        }
+    }
 
     SessionSubscriptions(ActiveMQServer server, TenantSession session, SessionQueueRequests requests) {
         this.server = server;
@@ -126,6 +131,9 @@ public final class SessionSubscriptions {
         irreplaceable = null;
         finishDeletion(held);
         var lookup = find(name, topic);
+        if (before != null && lookup.isNamesakeFor(before.address())) {
+            lookup = lookUp(name, name, topic);
+        }
         if (!lookup.found().isExists() && mayBeGlobal(name, before == null ? null : before.address(), previous)) {
             lookup = orElse(lookup, SimpleString.of(unescaped(name) + ":global"), topic);
         }
@@ -295,7 +303,7 @@ public final class SessionSubscriptions {
     }
 
     private boolean mayBeCreatedAgain(Lookup lookup) throws Exception {
-        return isReplaceable(lookup.found())
+        return (isReplaceable(lookup.found()) || !lookup.actual().equals(lookup.requested()))
                 && !(session.getRemotingConnection() instanceof DelegatedLogin)
                 && protocol().mayBeSubscribing(lookup.followsTopicQuery() && hasClientId(lookup.requested()));
     }
@@ -343,9 +351,8 @@ public final class SessionSubscriptions {
         var isSame = protocol().translatesSelectors()
                 ? SelectorEquivalence.matchesTranslated(stored, filter)
                 : SelectorEquivalence.areSame(stored, filter);
-        if (isSame
-                && session.removePrefix(queue.getAddress())
-                        .equals(lookup.found().getAddress())) {
+        var topic = session.removePrefix(queue.getAddress());
+        if (isSame && topic.equals(lookup.found().getAddress())) {
             last = lookup;
             return true;
         }
@@ -354,7 +361,9 @@ public final class SessionSubscriptions {
             // An invalid selector replaces nothing.
             SelectorDepthLimit.check(filter);
             var _ = FilterImpl.createFilter(SelectorRewriter.stored(filter));
-            requests.delete(lookup.actual(), true);
+            if (!lookup.isNamesakeFor(topic)) {
+                requests.delete(lookup.actual(), true);
+            }
         }
         return false;
     }

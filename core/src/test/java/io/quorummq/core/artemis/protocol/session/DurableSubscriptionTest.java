@@ -139,6 +139,22 @@ final class DurableSubscriptionTest {
         await().atMost(PATIENCE).until(() -> subscriptions().isEmpty());
     }
 
+    @Test
+    void subscriberOfAnotherTopicLeavesANamesakeAlone() throws Exception {
+        try (var connection = shards.shard(0).amqp(name)) {
+            var session = connection.createSession();
+            session.createDurableConsumer(session.createTopic(topic), "eu.orders");
+        }
+        publish();
+
+        try (var connection = shards.shard(0).core(name + ".eu")) {
+            var session = connection.createSession();
+            session.createDurableConsumer(session.createTopic(topic + "-other"), "orders");
+        }
+
+        assertThat(subscriptions()).singleElement().returns(1L, Queue::getMessageCount);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
     void otherSelectorReplacesTheSubscriptionUnlessItIsInvalid(Protocol protocol) throws Exception {

@@ -1,37 +1,57 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.extension.EnginePart;
-import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
-import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
-import org.apache.activemq.artemis.core.protocol.core.Packet;
-import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.ActiveMQExceptionMessage;
+import java.util.concurrent.Executor;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.client.SendAcknowledgementHandler;
+import org.apache.activemq.artemis.core.client.impl.ClientSessionImpl;
+import org.apache.activemq.artemis.core.client.impl.SendAcknowledgementHandlerWrapper;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.cluster.Bridge;
 import org.apache.activemq.artemis.core.server.cluster.impl.BridgeImpl;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBridgePlugin;
-import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
 /**
- * Passes the rejection of a send to a core bridge without the connection's lock for incoming packets. The bridge closes its
- * connection then, and under that lock it would deadlock with a ping or with a stop, which take the lock last.
+ * Lets a core bridge handle a rejected send on the thread that handles its confirmations. Artemis closes the connection on the
+ * network thread, under the lock for incoming packets, and so deadlocks with a ping or with a stop of the bridge.
  */
 final class BridgeRejections implements EnginePart, ActiveMQServerBridgePlugin {
+    /** The bridge has a new session after each reconnect, for which Artemis has no callback. */
     @Override
-    public void afterDeployBridge(Bridge bridge) {
-        if (bridge instanceof BridgeImpl core) {
-            core.getServerLocator().addIncomingInterceptor(BridgeRejections::intercept);
+    public void beforeDeliverBridge(Bridge bridge, MessageReference ref) {
+        if (bridge instanceof BridgeImpl core
+                && ArtemisFields.BRIDGE_SESSION.get(core) instanceof ClientSessionImpl session
+                && !(session.getSessionContext().getSendAcknowledgementHandler() instanceof Installed)) {
+            var confirmations = (Executor) ArtemisFields.CLIENT_CONFIRMATION_EXECUTOR.get(session);
+            session.getSessionContext()
+                    .setSendAcknowledgementHandler(new Installed(new Handler(core, session, confirmations)));
         }
     }
 
-    /** Returns whether Artemis is to handle the packet. Interceptors run before it takes the lock. */
-    private static boolean intercept(Packet packet, RemotingConnection connection) {
-        if (packet instanceof ActiveMQExceptionMessage response
-                && response.getException() instanceof ActiveMQAddressFullException) {
-            ((CoreRemotingConnection) connection)
-                    .getChannel(packet.getChannelID(), -1)
-                    .handlePacket(packet);
-            return false;
+    private record Handler(BridgeImpl bridge, ClientSessionImpl session, Executor confirmations)
+            implements SendAcknowledgementHandler {
+        @Override
+        public void sendAcknowledged(Message message) {
+            bridge.sendAcknowledged(message);
         }
-        return true;
+
+        @Override
+        public void sendFailed(Message message, Exception rejection) {
+            confirmations.execute(() -> {
+                // Otherwise the bridge has already returned its messages, and may have a new connection.
+                if (!session.isClosed()) {
+                    bridge.sendFailed(message, rejection);
+                }
+            });
+        }
+    }
+
+    /** The session would hide any other handler in a wrapper of its own. */
+    private static final class Installed extends SendAcknowledgementHandlerWrapper {
+        Installed(Handler handler) {
+            super(handler, handler.confirmations());
+        }
     }
 }

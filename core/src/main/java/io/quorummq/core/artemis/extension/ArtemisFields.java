@@ -18,6 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.apache.activemq.artemis.core.client.impl.ClientSessionImpl;
+import org.apache.activemq.artemis.core.client.impl.ClientSessionInternal;
 import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
@@ -40,6 +42,7 @@ import org.apache.activemq.artemis.core.protocol.stomp.VersionedStompFrameHandle
 import org.apache.activemq.artemis.core.remoting.impl.netty.HttpAcceptorHandler;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
 import org.apache.activemq.artemis.core.security.impl.SecurityStoreImpl;
+import org.apache.activemq.artemis.core.server.cluster.impl.BridgeImpl;
 import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
 import org.apache.activemq.artemis.core.server.impl.MessageGroups;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
@@ -218,6 +221,10 @@ public final class ArtemisFields {
     public static final VarHandle STOMP_UNACKNOWLEDGED = handle(StompSession.class, "messagesToAck", Map.class);
     public static final VarHandle STOMP_SUBSCRIPTIONS = handle(StompSession.class, "subscriptions", Map.class);
     public static final PrivateField STOMP_SESSION_CONTEXT = named(StompSession.class, "sessionContext");
+
+    public static final VarHandle BRIDGE_SESSION = handle(BridgeImpl.class, "session", ClientSessionInternal.class);
+    public static final VarHandle CLIENT_CONFIRMATION_EXECUTOR =
+            handle(ClientSessionImpl.class, "confirmationExecutor", Executor.class);
 
     private ArtemisFields() {}
 }

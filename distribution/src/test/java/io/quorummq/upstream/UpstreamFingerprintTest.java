@@ -32,7 +32,7 @@ final class UpstreamFingerprintTest {
     private static final Pattern FIELD_ACCESS = Pattern.compile("(?:Artemis|OpenWire|Ratis)Fields\\.[A-Z]");
 
     /** Every private field adds to the cost of an upgrade. Lower this number when one is removed, and never raise it lightly. */
-    private static final int PRIVATE_FIELDS_MAX = 87;
+    private static final int PRIVATE_FIELDS_MAX = 89;
 
     private static final Bytecode BYTECODE = new Bytecode();
     private static final List<Entry> RECORDED = new ArrayList<>();

@@ -149,12 +149,13 @@ final class ConfirmationOrderTest {
     void messageThatImitatesAnUnreadableOneIsRejected(boolean isHalf) throws Exception {
         var name = "imitation-" + isHalf;
         engine.create(name, QueueAttributes.DEFAULT);
-        // The property would be removed, unless the session acknowledges in advance, as that of a bridge does.
         try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + engine.port());
                 var factory = locator.createSessionFactory();
                 var core = factory.createSession(
                         CREDENTIAL.secretId(), CREDENTIAL.secretKey(), false, true, true, true, 0)) {
             var message = core.createMessage(true);
+            // The broker would remove the next property from a message that does not come from a bridge.
+            message.putBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID, new byte[24]);
             message.putBytesProperty(InternalProperties.PREFIX + "UNREADABLE_HEADER", new byte[1]);
             if (isHalf) {
                 message.putStringProperty("CMQ_TRANSACTION", "prepare");

@@ -16,7 +16,9 @@ import org.apache.logging.log4j.core.config.Property;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("Log4j drops an appender that is added while another thread is still configuring it")
 final class SystemSchedulerTest {
     private final Map<Throwable, Level> logged = new ConcurrentHashMap<>();
     private final Logger logger = (Logger) LogManager.getLogger(BackgroundTasks.class);

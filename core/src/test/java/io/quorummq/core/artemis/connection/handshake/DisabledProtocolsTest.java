@@ -27,10 +27,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Tests that a client whose protocol the acceptor does not serve is disconnected, and that the log names the protocol.
  */
+@Isolated("Log4j drops an appender that is added while another thread is still configuring it")
 final class DisabledProtocolsTest {
     private static final String STOMP = "CONNECT\naccept-version:1.2\n\n\0";
     private static final String MQTT = "\20\15\0\4MQTT\4\2\0\0\0\1c";

@@ -241,14 +241,6 @@ final class MessagePolicyIT {
         } finally {
             client.close(true);
         }
-        try (var connection = cluster.amqp("n1", ShardedCluster.OPERATOR)) {
-            var session = connection.createSession();
-            session.createProducer(session.createTopic("$sys.mqtt.retain.sensors"))
-                    .send(session.createTextMessage("retained"));
-        }
-        assertThat(FIRST.seen("retained"))
-                .map(RecordingPlugin.Seen::destination)
-                .containsExactly("sensors");
     }
 
     /** Paho reads the first identifier even if there is none. */

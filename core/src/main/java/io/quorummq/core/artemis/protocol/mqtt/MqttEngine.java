@@ -93,12 +93,12 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
 
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(new SubscriptionStoreGuard(sessionQueues));
+        return List.of(new MqttStateGuard(sessionQueues));
     }
 
     @Override
     public SendStep sendStep() {
-        return new SubscriptionStoreGuard(sessionQueues);
+        return new MqttStateGuard(sessionQueues);
     }
 
     @Override

@@ -72,7 +72,7 @@ record WillPublisher(
     private void route(Message message, String owner, Transaction tx) throws Exception {
         var address = CompositeAddress.extractAddressName(message.getAddressSimpleString());
         var queue = CompositeAddress.extractQueueName(message.getAddressSimpleString());
-        if (InternalQueues.of(queue).isPresent() || SubscriptionStoreGuard.isReserved(address)) {
+        if (InternalQueues.of(queue).isPresent() || MqttStateGuard.isReserved(address)) {
             throw new ActiveMQSecurityException(
                     "address " + address + " is reserved for the broker, so no will can be sent to it");
         }

@@ -27,7 +27,6 @@ import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -119,11 +118,7 @@ public final class PluginEngine implements SendStep.Provider, MessagePolicyCheck
 
     /** Has the policies check the message of a client, and adds the properties that they set. */
     public void apply(String account, SimpleString address, Message message) throws ActiveMQException {
-        // What is sent to the queue of a topic's retained message reaches the topic's subscribers.
-        var named = CompositeAddress.extractAddressName(address).toString();
-        var destination = named.startsWith(MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX)
-                ? named.substring(MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX.length())
-                : named;
+        var destination = CompositeAddress.extractAddressName(address).toString();
         var checked = new CheckedMessage(new ClientSource(message, bodyBytesMax), account, destination, owners);
         try {
             plugins.check(checked);

@@ -13,6 +13,7 @@ import static io.quorummq.core.artemis.engine.RawMqttClient.message;
 import static io.quorummq.core.artemis.engine.RawMqttClient.persistent;
 import static io.quorummq.core.artemis.engine.RawMqttClient.property;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
@@ -272,6 +273,28 @@ public final class MqttDeliveryTest {
         assertThat(mqtt.subscriber("state/#").takeAll("state/marker")).containsExactlyInAnyOrder("value 49", large);
         assertThat(mqtt.subscriber("state/overwritten").receive().fixedHeader().isRetain())
                 .isTrue();
+    }
+
+    @Test
+    void retainedValueCannotBeForgedOrConsumedAtItsQueue() throws Exception {
+        var name = "$sys.mqtt.retain.guarded";
+        var publisher = mqtt.connect();
+        publisher.publish(message("guarded", 1, "genuine").retained(true));
+
+        publisher.send(message(name.replace('.', '/'), 1, "forged").build());
+        assertThat(publisher.reasonCode(PUBACK)).isEqualTo(0x87);
+        for (var connection : List.of(mqtt.engine.core(), mqtt.engine.amqp())) {
+            try (connection) {
+                var session = connection.createSession();
+                for (var queue : List.of(session.createQueue(name), session.createQueue(name + "::" + name))) {
+                    assertThatThrownBy(() -> session.createProducer(queue).send(session.createTextMessage("forged")))
+                            .hasMessageContaining("is reserved");
+                    assertThatThrownBy(() -> session.createConsumer(queue)).hasMessageContaining("is reserved");
+                }
+            }
+        }
+
+        assertThat(body(mqtt.subscriber("guarded").receive())).isEqualTo("genuine");
     }
 
     @Test

@@ -1,23 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.quorummq.core.artemis.extension.InternalSettings;
 import io.quorummq.core.artemis.extension.SendStep;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.QueueBinding;
-import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Prevents clients of any protocol from modifying the queues that store the state of MQTT sessions. */
-record SubscriptionStoreGuard(SessionQueues sessionQueues) implements SendStep, ActiveMQServerConsumerPlugin {
-    private static final SimpleString STORE = SimpleString.of(MQTTUtil.MQTT_SESSION_STORE);
-
+/** Prevents clients of any protocol from sending to or consuming from the queues of MQTT sessions and retained messages. */
+record MqttStateGuard(SessionQueues sessionQueues) implements SendStep, ActiveMQServerConsumerPlugin {
     @Override
     public void beforeSend(ServerSession session, @Nullable Transaction tx, Message message, SimpleString address)
             throws ActiveMQException {
@@ -27,8 +24,7 @@ record SubscriptionStoreGuard(SessionQueues sessionQueues) implements SendStep, 
     }
 
     static boolean isReserved(SimpleString address) {
-        return address.startsWith(SessionQueues.PREFIX)
-                || (address.startsWith(STORE) && STORE.equals(CompositeAddress.extractAddressName(address)));
+        return InternalSettings.isMqttState(address.toString());
     }
 
     @Override
@@ -41,6 +37,7 @@ record SubscriptionStoreGuard(SessionQueues sessionQueues) implements SendStep, 
     }
 
     private static ActiveMQException rejection(SimpleString address) {
-        return new ActiveMQSecurityException("Address " + address + " is reserved for the state of MQTT sessions");
+        return new ActiveMQSecurityException(
+                "Address " + address + " is reserved for MQTT sessions and retained messages");
     }
 }

@@ -294,12 +294,12 @@ public final class SessionSubscriptions {
         return own.isExists() ? own : requests.find(otherNameOf(name));
     }
 
-    /** Returns whether a client would replace the subscription in order to resume it with another spelling. */
+    /**
+     * Returns whether a client would replace the subscription in order to resume it with another spelling. A selector of white
+     * space is a spelling of none.
+     */
     private static boolean isReplaceable(QueueQueryResult queue) {
-        return isSubscription(queue)
-                && queue.getFilterString() != null
-                && queue.isDurable()
-                && queue.getConsumerCount() == 0;
+        return isSubscription(queue) && queue.isDurable() && queue.getConsumerCount() == 0;
     }
 
     private boolean mayBeCreatedAgain(Lookup lookup) throws Exception {
@@ -377,7 +377,7 @@ public final class SessionSubscriptions {
     /** The client ID in the name belongs to one connection, so no other can have unsubscribed. */
     private boolean finishDeletionsOfOtherSessions(Lookup lookup) {
         var isDeleted = false;
-        if (protocol() instanceof CoreRules && lookup.found().getFilterString() != null) {
+        if (protocol() instanceof CoreRules && isReplaceable(lookup.found())) {
             for (var other : server.getSessions(session.getConnectionID().toString())) {
                 var subscription = other instanceof TenantSession sibling ? sibling.subscriptions().held : null;
                 if (subscription != null && subscription.actual().equals(lookup.actual())) {

@@ -49,7 +49,7 @@ final class TopicQueries {
     /** Returns the response to the query that has just begun. */
     BindingQueryResult respond(BindingQueryResult actual) throws Exception {
         var query = previous;
-        if (query == null || !actual.isExists() || !mayUnsubscribe() || !mayHaveSelector(query.address())) {
+        if (query == null || !actual.isExists() || !mayUnsubscribe() || !mayHaveOwnSubscription(query.address())) {
             return actual;
         }
         previous = new Query(query.address(), actual, false);
@@ -83,8 +83,8 @@ final class TopicQueries {
                 && connection.getChannelVersion() < PacketImpl.ADDRESSING_CHANGE_VERSION;
     }
 
-    /** Returns whether the address may have a durable subscription with a selector. */
-    private boolean mayHaveSelector(SimpleString address) throws Exception {
+    /** Returns whether the address may have a durable subscription with the client's ID. */
+    private boolean mayHaveOwnSubscription(SimpleString address) throws Exception {
         if (CompositeAddress.isFullyQualified(address) || TenantResolver.isGeneratedName(address.toString())) {
             return false;
         }
@@ -92,11 +92,14 @@ final class TopicQueries {
         if (topic instanceof Remote remote) {
             return remote.owners().mayBeTopic(topic.name());
         }
+        // The name of the queue may have a tenant's prefix, and may be escaped.
+        var clientId = session.getRemotingConnection().getClientID();
+        var start = session.names().tenant().nameOf(clientId).replace("\\", "") + ".";
         return topic instanceof Local
                 && server.getPostOffice().listQueuesForAddress(topic.name()).stream()
                         .anyMatch(queue -> queue.getRoutingType() == RoutingType.MULTICAST
                                 && queue.isDurable()
-                                && queue.getFilter() != null);
+                                && queue.getName().toString().replace("\\", "").contains(start));
     }
 
     /** Returns whether the client only asks for this address because it was reported as missing. */

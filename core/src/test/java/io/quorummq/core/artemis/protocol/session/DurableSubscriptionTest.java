@@ -139,6 +139,37 @@ final class DurableSubscriptionTest {
         await().atMost(PATIENCE).until(() -> subscriptions().isEmpty());
     }
 
+    @ParameterizedTest
+    @CsvSource({"CORE, app", "CORE, acme.app", "AMQP, app"})
+    void blankSelectorKeepsTheBacklogUntilTheClientUnsubscribes(Protocol first, String clientId) throws Exception {
+        subscribeWithBacklog(first, clientId, " ", false);
+
+        try (var connection = connect(Protocol.CORE, clientId)) {
+            var session = connection.createSession();
+            subscribe(session, " \t", false).close();
+            assertThat(subscriptions()).singleElement().returns(1L, Queue::getMessageCount);
+
+            session.createTopic(topic);
+            session.unsubscribe(name);
+            assertThat(subscriptions()).isEmpty();
+
+            subscribe(session, " ", false);
+            assertThat(subscriptions()).singleElement().returns(0L, Queue::getMessageCount);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"' ', JMSPriority > 2", "JMSPriority > 2, ' '"})
+    void addingOrRemovingTheSelectorReplacesTheSubscription(String stored, String requested) throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", stored, false);
+
+        try (var connection = connect(Protocol.CORE, "app")) {
+            subscribe(connection.createSession(), requested, false);
+
+            assertThat(subscriptions()).singleElement().returns(0L, Queue::getMessageCount);
+        }
+    }
+
     @Test
     void subscriberOfAnotherTopicLeavesANamesakeAlone() throws Exception {
         try (var connection = shards.shard(0).amqp(name)) {
@@ -307,13 +338,14 @@ final class DurableSubscriptionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"queueQuery", "deleteQueue"})
-    void subscribingAcrossAReconnectFailsAndKeepsTheBacklog(String request) throws Exception {
-        subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
+    @CsvSource({"queueQuery, false", "deleteQueue, false", "queueQuery, true", "deleteQueue, true"})
+    void subscribingAcrossAReconnectFailsAndKeepsTheBacklog(String request, boolean isBlank) throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", isBlank ? "" : SELECTOR, false);
+        var selector = isBlank ? " " : RESPELLED;
 
         withReconnectBefore(request, session -> {
-            assertThatThrownBy(() -> subscribe(session, RESPELLED, false)).hasMessageContaining("repeat the call");
-            subscribe(session, RESPELLED, false).close();
+            assertThatThrownBy(() -> subscribe(session, selector, false)).hasMessageContaining("repeat the call");
+            subscribe(session, selector, false).close();
             assertThat(subscriptions()).singleElement().returns(1L, Queue::getMessageCount);
         });
     }
@@ -403,7 +435,17 @@ final class DurableSubscriptionTest {
     @ParameterizedTest
     @EnumSource
     void olderClientUnsubscribesRightAfterItHasCreatedASecondProducer(Afterward afterward) throws Exception {
-        subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);
+        unsubscribeAsOlderClient(SELECTOR, afterward);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void olderClientAlsoEndsASubscriptionWithoutASelector(Afterward afterward) throws Exception {
+        unsubscribeAsOlderClient("", afterward);
+    }
+
+    private void unsubscribeAsOlderClient(String selector, Afterward afterward) throws Exception {
+        subscribeWithBacklog(Protocol.CORE, "app", selector, false);
         var original = subscriptions().get(0).getID();
 
         try (var connection = connect(Protocol.CORE, "app")) {
@@ -416,8 +458,8 @@ final class DurableSubscriptionTest {
             switch (afterward) {
                 case CLOSES -> session.close();
                 case SENDS -> producer.send(session.createMessage());
-                case SUBSCRIBES -> subscribe(session, SELECTOR, false);
-                case SUBSCRIBES_IN_OTHER_SESSION -> subscribe(connection.createSession(), SELECTOR, false);
+                case SUBSCRIBES -> subscribe(session, selector, false);
+                case SUBSCRIBES_IN_OTHER_SESSION -> subscribe(connection.createSession(), selector, false);
             }
 
             await().atMost(PATIENCE)

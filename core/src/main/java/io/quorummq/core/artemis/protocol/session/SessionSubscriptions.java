@@ -340,14 +340,12 @@ public final class SessionSubscriptions {
             return false; // Another thread has just deleted it.
         }
         var filter = queue.getFilterString();
-        if (!wasHeld) {
-            queue.setName(lookup.actual()); // Another name would hide the subscription behind a new one.
-        }
-        if (!wasHeld && Objects.equals(lookup.found().getFilterString(), filter)) {
+        var stored = lookup.found().getFilterString();
+        if (!wasHeld && Objects.equals(stored, filter)) {
+            queue.setName(lookup.actual());
             return false; // The query may be old, and Artemis accepts this text.
         }
         session.textLimits().checkFilter(lookup.found().getName(), filter, session.getRemotingConnection());
-        var stored = lookup.found().getFilterString();
         var isSame = protocol().translatesSelectors()
                 ? SelectorEquivalence.matchesTranslated(stored, filter)
                 : SelectorEquivalence.areSame(stored, filter);
@@ -356,7 +354,7 @@ public final class SessionSubscriptions {
             last = lookup;
             return true;
         }
-        if (wasHeld) {
+        if (wasHeld || changesSharedSelector(lookup, queue, topic)) {
             last = null;
             // An invalid selector replaces nothing.
             SelectorDepthLimit.check(filter);
@@ -364,8 +362,25 @@ public final class SessionSubscriptions {
             if (!lookup.isNamesakeFor(topic)) {
                 requests.delete(lookup.actual(), true);
             }
+        } else {
+            queue.setName(lookup.actual()); // Another name would hide the subscription behind a new one.
         }
         return false;
+    }
+
+    /**
+     * The JMS client leaves it to the broker to replace a shared subscription. The queue of another topic is never replaced, because
+     * a name without a client ID may be that of any queue. The query is repeated, because another member may have been faster.
+     */
+    private boolean changesSharedSelector(Lookup lookup, QueueConfiguration queue, SimpleString topic)
+            throws Exception {
+        if (!queue.isDurable() || !(protocol() instanceof CoreRules) || !DeletionRules.isJmsSession(server, session)) {
+            return false;
+        }
+        var current = requests.find(lookup.actual());
+        return isReplaceable(current)
+                && topic.equals(current.getAddress())
+                && Objects.equals(current.getFilterString(), lookup.found().getFilterString());
     }
 
     private synchronized @Nullable Lookup release() {

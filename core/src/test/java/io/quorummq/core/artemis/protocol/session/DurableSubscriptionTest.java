@@ -235,6 +235,38 @@ final class DurableSubscriptionTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"CORE, app", "CORE,", "AMQP, acme.app", "AMQP,"})
+    void otherSelectorReplacesASharedSubscriptionWithoutConsumers(Protocol first, @Nullable String clientId)
+            throws Exception {
+        try (var connection = connect(first, clientId)) {
+            var session = connection.createSession();
+            session.createSharedDurableConsumer(session.createTopic(topic), name, SELECTOR);
+        }
+        publish();
+
+        try (var connection = connect(Protocol.CORE, clientId)) {
+            var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+            var news = session.createTopic(topic);
+            var member = session.createSharedDurableConsumer(news, name, SELECTOR);
+            assertThatThrownBy(() -> session.createSharedDurableConsumer(news, name, "JMSPriority > 3"))
+                    .isInstanceOf(JMSException.class);
+            member.close();
+            assertThatThrownBy(() -> session.createSharedDurableConsumer(news, name, "JMSPriority >"))
+                    .isInstanceOf(JMSException.class);
+            assertThatThrownBy(() -> session.createSharedDurableConsumer(session.createTopic(topic + "-other"), name))
+                    .isInstanceOf(JMSException.class);
+            assertThat(subscriptions()).singleElement().returns(1L, Queue::getMessageCount);
+
+            session.createSharedDurableConsumer(news, name, "JMSPriority > 3");
+
+            assertThat(subscriptions())
+                    .singleElement()
+                    .returns(0L, Queue::getMessageCount)
+                    .returns(1, Queue::getConsumerCount);
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void subscriptionIsGoneWhenUnsubscribeReturns(boolean createsProducer) throws Exception {
         subscribeWithBacklog(Protocol.CORE, "app", SELECTOR, false);

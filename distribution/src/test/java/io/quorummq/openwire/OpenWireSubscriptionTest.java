@@ -9,7 +9,6 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,17 +59,18 @@ final class OpenWireSubscriptionTest {
         }
     }
 
-    @Test
-    void subscriberOfAnotherTopicLeavesANamesakeAlone() throws Exception {
-        try (var first = connect("qpid", "namesake");
-                var second = connect("classic", "namesake.eu")) {
+    @ParameterizedTest
+    @CsvSource({"namesake, namesakes, namesakes-other", "neighbor, neighbors, neighbors"})
+    void otherClientLeavesANamesakeAlone(String clientId, String ownTopic, String otherTopic) throws Exception {
+        try (var first = connect("qpid", clientId);
+                var second = connect("classic", clientId + ".eu")) {
             var session = first.createSession();
-            var topic = session.createTopic("namesakes");
+            var topic = session.createTopic(ownTopic);
             session.createDurableSubscriber(topic, "eu.orders").close();
             session.createProducer(topic).send(session.createTextMessage("waiting"));
 
             var other = second.createSession();
-            other.createDurableSubscriber(other.createTopic("namesakes-other"), "orders");
+            other.createDurableSubscriber(other.createTopic(otherTopic), "orders", "JMSPriority > 2", false);
 
             assertThat(session.createDurableSubscriber(topic, "eu.orders").receive(PATIENCE))
                     .isNotNull();

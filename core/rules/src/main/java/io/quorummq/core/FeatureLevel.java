@@ -20,6 +20,9 @@ public interface FeatureLevel {
     /** The level at which a subscription records its owner. */
     int SUBSCRIPTION_OWNERS = 7;
 
+    /** The level at which every protocol escapes the queue name of a new subscription, and an older one gets a claimant. */
+    int SUBSCRIPTION_CLAIMS = 7;
+
     /** The level at which STOMP's {@code /queue/} and {@code /topic/} are prefixes on every acceptor. */
     int STOMP_PREFIXES = 7;
 

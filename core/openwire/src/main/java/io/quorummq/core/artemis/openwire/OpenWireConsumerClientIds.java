@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.openwire;
 
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.protocol.session.SubscriptionClaims;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
@@ -84,7 +85,7 @@ record OpenWireConsumerClientIds(ActiveMQServer server, CredentialSecurityManage
                     && (exists(connection, escape(asSent) + "." + escape(name), topics)
                             // Earlier releases stored the subscription under its name alone, and it may hold messages.
                             || !exists(connection, escape(name), topics)
-                            || !claim(tenant, name, asSent))) {
+                            || !claim(tenant, escape(name), asSent))) {
                 consumer.setClientId(asSent);
             }
         } else if (!topics.startsWith(OpenWire.ADVISORY_PREFIX)) {

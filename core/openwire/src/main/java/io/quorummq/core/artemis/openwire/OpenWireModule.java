@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.protocol.reconnect.ReconnectRegistry;
 import io.quorummq.core.artemis.protocol.session.OpenWireSupport;
 import io.quorummq.core.artemis.protocol.session.ProtocolRules;
 import io.quorummq.core.artemis.protocol.session.SessionNameResolver;
+import io.quorummq.core.artemis.protocol.session.SubscriptionClaims;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;

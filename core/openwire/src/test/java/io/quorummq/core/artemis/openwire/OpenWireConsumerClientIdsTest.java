@@ -7,6 +7,7 @@ import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.engine.LinkedShards;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.extension.UnreadableItems;
+import io.quorummq.core.artemis.protocol.session.SubscriptionClaims;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,6 +11,8 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.reader.MessageUtil;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.apache.activemq.artemis.utils.DestinationUtil;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.messaging.TerminusDurability;
@@ -68,17 +70,38 @@ record LinkSubscription(AMQPSessionContext session, Sender link) {
         var clientId = connection.getRemoteContainer();
         var isShared = source == null || has(source, AmqpSupport.SHARED);
         var isGlobal = has(source, AmqpSupport.GLOBAL);
-        var isCoreNaming = connection.isUseCoreSubscriptionNaming();
-        var name = AmqpSupport.createQueueName(isCoreNaming, clientId, link.getName(), isShared, isGlobal, false);
-        // The core naming would cut off an unshared name at a bar.
-        var otherName = isShared || !link.getName().contains("|")
-                ? AmqpSupport.createQueueName(!isCoreNaming, clientId, link.getName(), isShared, isGlobal, false)
-                : name;
+        var isVolatile = source != null && !isDurable(source);
+        var name = AmqpSupport.createQueueName(
+                connection.isUseCoreSubscriptionNaming(), clientId, link.getName(), isShared, isGlobal, isVolatile);
+        var otherName = otherName(name, isShared, isGlobal, isVolatile);
         if (source == null || source.getAddress() == null) {
             return new SubscriptionRequest(name, otherName, null, null);
         }
         var topic = SimpleString.of(ParameterisedAddress.extractAddress(source.getAddress()));
-        return new SubscriptionRequest(name, otherName, topic, SimpleString.of(filter(source, clientId)));
+        return new SubscriptionRequest(
+                name,
+                CompositeAddress.isFullyQualified(topic) ? name : otherName,
+                topic,
+                SimpleString.of(filter(source, clientId)));
+    }
+
+    private SimpleString otherName(SimpleString name, boolean isShared, boolean isGlobal, boolean isVolatile) {
+        var connection = session.getAMQPConnectionContext();
+        var clientId = connection.getRemoteContainer();
+        var isCoreNaming = connection.isUseCoreSubscriptionNaming();
+        if (isVolatile) {
+            return isCoreNaming || isGlobal
+                    ? name
+                    : AmqpSupport.createQueueName(true, clientId, link.getName(), true, false, false)
+                            .concat(":shared-volatile");
+        }
+        if (isShared || !link.getName().contains("|")) {
+            return AmqpSupport.createQueueName(!isCoreNaming, clientId, link.getName(), isShared, isGlobal, false);
+        }
+        // The core naming would cut off an unshared name at a bar.
+        return isCoreNaming || isGlobal || clientId == null || clientId.isEmpty()
+                ? name
+                : DestinationUtil.createQueueNameForSubscription(true, clientId, link.getName());
     }
 
     private boolean has(@Nullable Source source, Symbol capability) {

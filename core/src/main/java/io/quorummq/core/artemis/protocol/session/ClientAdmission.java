@@ -47,6 +47,7 @@ public final class ClientAdmission {
     private final SendPolicy policy;
     private final ReconnectRegistry reconnects;
     private final WildcardQueueCleaner wildcardQueues;
+    private final SubscriptionClaims subscriptionClaims;
     private final Supplier<RequestIdTranslator> requestIds;
     private final Set<Object> counted = ConcurrentHashMap.newKeySet();
 
@@ -63,6 +64,7 @@ public final class ClientAdmission {
         this.policy = policy;
         this.reconnects = new ReconnectRegistry(server, context.clock());
         this.wildcardQueues = new WildcardQueueCleaner(server);
+        this.subscriptionClaims = new SubscriptionClaims(server, context.level(), context.unreadableItems());
     }
 
     public ReconnectRegistry reconnects() {
@@ -75,6 +77,10 @@ public final class ClientAdmission {
 
     WildcardQueueCleaner wildcardQueues() {
         return wildcardQueues;
+    }
+
+    SubscriptionClaims subscriptionClaims() {
+        return subscriptionClaims;
     }
 
     ForeignNameForms foreignForms() {

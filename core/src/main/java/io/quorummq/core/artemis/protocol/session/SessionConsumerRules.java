@@ -39,7 +39,12 @@ final class SessionConsumerRules {
         if (request.isBrowser()) {
             session.shardRules().protocol().beforeCreateBrowser();
         }
-        return session.suspended().create(request.id(), name, isRestored -> open(request, name, isRestored, local));
+        var consumer =
+                session.suspended().create(request.id(), name, isRestored -> open(request, name, isRestored, local));
+        if (consumer != null) {
+            session.subscriptions().onConsumer(request.queue(), name);
+        }
+        return consumer;
     }
 
     private ServerConsumer open(Request request, SimpleString name, boolean isRestored, Creation local)

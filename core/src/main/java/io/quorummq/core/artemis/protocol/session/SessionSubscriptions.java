@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * and create it again, and only that last request has the new text. Such a deletion is therefore held until the session's
  * next request, and dropped if that creates the same subscription. {@link TopicQueries} tells it from one that unsubscribes.
  * If a reconnect has removed that evidence, the interrupted call fails, and changes nothing.
+ *
+ * <p>AMQP and STOMP join a client ID and a name without escaping their dots, so that name may be another client's too. A new
+ * subscription therefore gets the escaped name, and {@link SubscriptionClaims} assigns each older one to a single client.
  */
 public final class SessionSubscriptions {
     private static final Logger LOG = LoggerFactory.getLogger(SessionSubscriptions.class);
@@ -48,6 +51,7 @@ public final class SessionSubscriptions {
     private final ActiveMQServer server;
     private final TenantSession session;
     private final SessionQueueRequests requests;
+    private final SubscriptionClaims claims;
     private final TopicQueries topics;
 
     private volatile @Nullable SubscriptionRequest expected;
@@ -72,7 +76,15 @@ public final class SessionSubscriptions {
         }
     }
 
-    SessionSubscriptions(ActiveMQServer server, TenantSession session, SessionQueueRequests requests) {
+    private enum Owner {
+        THIS_CLIENT,
+        OTHER_CLIENT,
+        UNKNOWN
+    }
+
+    SessionSubscriptions(
+            ActiveMQServer server, TenantSession session, SessionQueueRequests requests, SubscriptionClaims claims) {
+        this.claims = claims;
         this.server = server;
         this.session = session;
         this.requests = requests;
@@ -84,7 +96,7 @@ public final class SessionSubscriptions {
     }
 
     /** Runs work that looks up, creates or deletes the given subscription through the session. */
-    public <T> T expecting(SubscriptionRequest request, Callable<T> work) throws Exception {
+    public <T extends @Nullable Object> T expecting(SubscriptionRequest request, Callable<T> work) throws Exception {
         expected = request;
         try {
             return work.call();
@@ -154,8 +166,109 @@ public final class SessionSubscriptions {
     }
 
     private Lookup find(SimpleString name, @Nullable SimpleString queried) throws Exception {
+        var escaped = nameOfNewQueue(name);
+        if (!escaped.equals(name)) {
+            // After a limit has been lowered, only the name of the existing queue is exempt from it.
+            return session.textLimits().allowsName(name, session.getRemotingConnection())
+                    ? unescapedOrElse(confirmed(lookUp(name, name, queried)), escaped, queried)
+                    : lookUp(name, escaped, queried);
+        }
         var own = lookUp(name, name, queried);
         return own.found().isExists() ? own : orElse(own, otherNameOf(name), queried);
+    }
+
+    /** Asks the topic's shard if the search was incomplete. A new queue under the other name would hide the subscription. */
+    private Lookup confirmed(Lookup lookup) throws Exception {
+        var topic = expectedTopic();
+        if (topic == null
+                || lookup.found().isExists()
+                || session.remote().filter(RemoteNames::isLastQueryIncomplete).isEmpty()) {
+            return lookup;
+        }
+        var found = requests.find(CompositeAddress.toFullyQualified(topic, lookup.actual()));
+        return new Lookup(lookup.requested(), lookup.actual(), found, false);
+    }
+
+    /** A request without a topic unsubscribes, so it takes a subscription of an unknown owner only if it has no other. */
+    private Lookup unescapedOrElse(Lookup unescaped, SimpleString escaped, @Nullable SimpleString queried)
+            throws Exception {
+        var isUsable = unescaped.found().isExists() && mayUse(unescaped);
+        if (isUsable && (expectedTopic() != null || ownerOf(unescaped) == Owner.THIS_CLIENT)) {
+            return unescaped;
+        }
+        var name = unescaped.requested();
+        var other = lookUp(name, escaped, queried);
+        // The session remembers whether all shards have answered its last query.
+        return isUsable && !other.found().isExists() ? lookUp(name, name, queried) : other;
+    }
+
+    /** AMQP would at once replace a subscription that differs, which only its owner may do. */
+    private boolean mayUse(Lookup lookup) {
+        var request = expected;
+        var topic = expectedTopic();
+        var found = lookup.found();
+        return switch (ownerOf(lookup)) {
+            case THIS_CLIENT -> true;
+            case OTHER_CLIENT -> false;
+            case UNKNOWN ->
+                request == null
+                        || topic == null
+                        || (topic.equals(found.getAddress())
+                                && (!(protocol() instanceof AmqpRules)
+                                        || SelectorEquivalence.areSame(found.getFilterString(), request.filter())));
+        };
+    }
+
+    private Owner ownerOf(Lookup lookup) {
+        var escaped = escapedNameOf(lookup.requested());
+        if (escaped == null
+                || escaped.equals(lookup.actual())
+                || !isSubscription(lookup.found())
+                || !claims.areEnabled()) {
+            return Owner.THIS_CLIENT;
+        }
+        var client = inTenant(escaped);
+        return claims.claimantOf(session.names().tenant(), inTenant(lookup.actual()), client)
+                .map(claimant -> claimant.equals(client) ? Owner.THIS_CLIENT : Owner.OTHER_CLIENT)
+                .orElse(Owner.UNKNOWN);
+    }
+
+    /** Claims a subscription with an unescaped name, now that the client has been allowed to consume it. */
+    void onConsumer(SimpleString requested, SimpleString actual) throws Exception {
+        var request = expected;
+        var escaped = escapedNameOf(request == null ? requested : request.name());
+        if (escaped != null) {
+            var queue = inTenant(CompositeAddress.extractQueueName(actual));
+            if (queue.equals(inTenant(SimpleString.of(unescaped(escaped))))) {
+                var _ = claims.claim(session.names().tenant(), queue, inTenant(escaped));
+            }
+        }
+    }
+
+    private String inTenant(SimpleString queue) {
+        return session.names().queue(queue).toString();
+    }
+
+    /** Returns the spelling of a subscription's name that identifies its client, or null if there is only one spelling. */
+    private @Nullable SimpleString escapedNameOf(SimpleString name) {
+        var other = otherNameOf(name);
+        var escaped = other.length() > name.length() ? other : name;
+        return !other.equals(name) && escaped.contains('\\') && hasClientId(escaped) ? escaped : null;
+    }
+
+    private SimpleString nameOfNewQueue(SimpleString name) {
+        var escaped = escapedNameOf(name);
+        return escaped != null
+                        && claims.areEnabled()
+                        && session.textLimits().allowsName(escaped, session.getRemotingConnection())
+                ? escaped
+                : name;
+    }
+
+    private @Nullable SimpleString expectedTopic() {
+        var request = expected;
+        var topic = request == null ? null : request.topic();
+        return topic == null ? null : session.removePrefix(topic);
     }
 
     private Lookup lookUp(SimpleString requested, SimpleString actual, @Nullable SimpleString queried)
@@ -174,12 +287,11 @@ public final class SessionSubscriptions {
             return missing;
         }
         var other = lookUp(name, otherName, queried);
-        var request = expected;
-        var topic = request == null ? null : request.topic();
+        var topic = expectedTopic();
         if (isSubscription(other.found())
                 && other.found().isDurable()
-                && (topic == null
-                        || session.removePrefix(topic).equals(other.found().getAddress()))) {
+                && (topic == null || topic.equals(other.found().getAddress()))
+                && mayUse(other)) {
             return other;
         }
         // The session remembers whether all shards have answered its last query.
@@ -276,7 +388,11 @@ public final class SessionSubscriptions {
         }
         if (lookup == null || !lookup.requested().equals(name)) {
             // A query would make a core client's request look like one to unsubscribe; see ClosedConsumerTracker.
-            requests.delete(protocol().unsubscribesWithoutQuery() ? actualName(name) : name, enforceSecurity);
+            var actual = protocol().unsubscribesWithoutQuery() || expected != null ? actualName(name) : name;
+            // STOMP asks to delete any queue with the unescaped name, even if its client has no subscription.
+            if (expected == null || actual.equals(name) || requests.find(actual).isExists()) {
+                requests.delete(actual, enforceSecurity);
+            }
         } else if (enforceSecurity && mayBeCreatedAgain(lookup)) {
             hold(lookup);
         } else {
@@ -333,6 +449,9 @@ public final class SessionSubscriptions {
         if (lookup == null || !lookup.requested().equals(queue.getName())) {
             finishDeletion(held);
             last = null;
+            if (expected != null && queue.getRoutingType() == RoutingType.MULTICAST) {
+                escapeName(queue);
+            }
             return false;
         }
         var wasHeld = release() != null;
@@ -359,13 +478,30 @@ public final class SessionSubscriptions {
             // An invalid selector replaces nothing.
             SelectorDepthLimit.check(filter);
             var _ = FilterImpl.createFilter(SelectorRewriter.stored(filter));
-            if (!lookup.isNamesakeFor(topic)) {
+            if (!lookup.isNamesakeFor(topic) && ownerOf(lookup) == Owner.THIS_CLIENT) {
                 requests.delete(lookup.actual(), true);
             }
         } else {
             queue.setName(lookup.actual()); // Another name would hide the subscription behind a new one.
         }
         return false;
+    }
+
+    /** Keeps the unescaped name if permissions depend on it, so that the user can still subscribe. */
+    private void escapeName(QueueConfiguration queue) {
+        var escaped = nameOfNewQueue(queue.getName());
+        if (escaped.equals(queue.getName())) {
+            return;
+        }
+        var topic = session.removePrefix(queue.getAddress());
+        var qualified = CompositeAddress.toFullyQualified(topic.toString(), inTenant(queue.getName()));
+        var renamed = QueueConfiguration.of(queue).setName(inTenant(escaped)).setAddress(topic);
+        var security = session.names().security();
+        var user = session.getUsername();
+        if (!server.getSecurityRepository().containsExactMatch(qualified)
+                && (!security.hasAddressRole(user) || security.mayCreate(user, renamed))) {
+            queue.setName(escaped);
+        }
     }
 
     /**

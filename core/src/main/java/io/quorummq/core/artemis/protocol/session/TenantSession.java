@@ -142,7 +142,8 @@ public final class TenantSession extends ServerSessionImpl implements SendTransa
         this.subscriptions = new SessionSubscriptions(
                 server,
                 this,
-                new SessionQueueRequests(server, this, closedConsumers, super::executeQueueQuery, super::deleteQueue));
+                new SessionQueueRequests(server, this, closedConsumers, super::executeQueueQuery, super::deleteQueue),
+                admission.subscriptionClaims());
         this.forwarded = new ForwardedMessages(server, this, preAcknowledge);
         this.resources = (SessionResourceManager) server.getResourceManager();
     }

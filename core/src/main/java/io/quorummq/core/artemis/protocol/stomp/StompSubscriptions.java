@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -184,6 +185,13 @@ public final class StompSubscriptions {
                 == AutoCreateResult.NOT_FOUND) {
             throw error("Topic " + topic + " does not exist");
         }
+        return durableName == null
+                ? consumeTopic(request, id, topic, null)
+                : expecting(durableName, topic, () -> consumeTopic(request, id, topic, durableName));
+    }
+
+    private StompPostReceiptFunction consumeTopic(
+            StompFrame request, String id, SimpleString topic, @Nullable String durableName) throws Exception {
         var existing = durableName == null ? null : durableQueue(durableName);
         if (existing != null) {
             requireUnchanged(existing, request, topic);
@@ -289,7 +297,7 @@ public final class StompSubscriptions {
     StompFrame unsubscribe(StompFrame request) throws Exception {
         destinations.choosePrefixes(request);
         var durableName = connection.getClientID() == null ? null : durableName(request);
-        var durable = durableName == null ? null : durableQueue(durableName);
+        var durable = durableName == null ? null : expecting(durableName, null, () -> durableQueue(durableName));
         var others = ((TenantSession) session).remote();
         if (durableName != null && others.isPresent()) {
             try {
@@ -306,7 +314,9 @@ public final class StompSubscriptions {
                         .isPresent())
                 .map(ServerConsumer::getQueueName)
                 .toList();
-        var error = artemis.onUnsubscribe(request);
+        var error = durableName == null
+                ? artemis.onUnsubscribe(request)
+                : expecting(durableName, null, () -> artemis.onUnsubscribe(request));
         // Artemis deletes the queue of a non-durable subscription only if this shard has it.
         for (var queue : remoteQueues) {
             if (error == null && session.executeQueueQuery(queue).isExists()) {
@@ -331,13 +341,18 @@ public final class StompSubscriptions {
                 .isPresent();
     }
 
+    /** Runs work for which the session resolves the name of a durable subscription to its queue. */
+    private <T extends @Nullable Object> T expecting(String durableName, @Nullable SimpleString topic, Callable<T> work)
+            throws Exception {
+        var ofJms = DestinationUtil.createQueueNameForSubscription(true, connection.getClientID(), durableName);
+        return ((TenantSession) session)
+                .subscriptions()
+                .expecting(new SubscriptionRequest(queueName(durableName), ofJms, topic, null), work);
+    }
+
     /** Returns the queue of a durable subscription, or null if the subscription does not exist. */
     private @Nullable QueueQueryResult durableQueue(String durableName) throws Exception {
-        var name = queueName(durableName);
-        var ofJms = DestinationUtil.createQueueNameForSubscription(true, connection.getClientID(), durableName);
-        var found = ((TenantSession) session)
-                .subscriptions()
-                .expecting(new SubscriptionRequest(name, ofJms, null, null), () -> session.executeQueueQuery(name));
+        var found = session.executeQueueQuery(queueName(durableName));
         if (found.isExists() && found.getName().equals(found.getAddress())) {
             throw error(found.getName() + " is a queue, not a durable subscription");
         }

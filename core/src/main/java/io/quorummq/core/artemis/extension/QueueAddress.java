@@ -13,9 +13,11 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.core.management.ResourceNames;
 import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.postoffice.impl.AddressImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Relates queues to their addresses. A <em>plain</em> queue is the anycast queue that is named after its address. Any other
@@ -43,6 +45,19 @@ public final class QueueAddress {
 
     public static SimpleString qualifiedName(Queue queue) {
         return CompositeAddress.toFullyQualified(queue.getAddress(), queue.getName());
+    }
+
+    /**
+     * Returns the address of a message that is moved to a queue of the target address. A dead letter that returns to a wildcard
+     * subscription gets its topic back, which the subscriber may need.
+     */
+    public static SimpleString ofMovedMessage(
+            ActiveMQServer server, @Nullable SimpleString original, SimpleString target) {
+        var wildcards = server.getConfiguration().getWildcardConfiguration();
+        var topic = original == null ? null : CompositeAddress.extractAddressName(original);
+        return topic != null && new AddressImpl(topic, wildcards).matches(new AddressImpl(target, wildcards))
+                ? topic
+                : target;
     }
 
     /** Returns whether the broker has created the queue for the dead letters or expired messages of one address. */

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.extension.ForwardMode;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -36,7 +37,6 @@ import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
-import org.apache.activemq.artemis.core.postoffice.impl.AddressImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -44,7 +44,6 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
-import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /**
  * Stores messages directly in a target queue, bypassing the diverts, filters and other queues of its address, and
@@ -123,26 +122,17 @@ record MessageTransferService(
             if (target == null) {
                 continue;
             }
+            var original = SimpleString.of(ref.getMessage().getAnnotationString(Message.HDR_ORIGINAL_ADDRESS));
+            var address = QueueAddress.ofMovedMessage(server, original, target.address());
             if (target.local().isPresent()) {
                 var queue = target.local().get();
                 var count = added.merge(queue.getID(), 1, Integer::sum);
                 policy.check(SendPath.MANAGEMENT_MOVE, ApiSend.move(queue, count));
-                route(copyOf(ref), addressIn(queue, ref.getMessage()), queue, tx);
+                route(copyOf(ref), address, queue, tx);
             } else {
-                forward(copyOf(ref), target, tx);
+                forward(copyOf(ref), address, target, tx);
             }
         }
-    }
-
-    /** A dead letter that returns to a wildcard subscription gets its topic back, which the subscriber may need. */
-    private SimpleString addressIn(Queue target, Message message) {
-        var wildcards = server.getConfiguration().getWildcardConfiguration();
-        var original = SimpleString.of(message.getAnnotationString(Message.HDR_ORIGINAL_ADDRESS));
-        var topic = original == null ? null : CompositeAddress.extractAddressName(original);
-        return topic != null
-                        && new AddressImpl(topic, wildcards).matches(new AddressImpl(target.getAddress(), wildcards))
-                ? topic
-                : target.getAddress();
     }
 
     private Message copyOf(MessageReference ref) throws ActiveMQException {
@@ -153,14 +143,15 @@ record MessageTransferService(
     }
 
     /** Stores the message in the outbox for a queue on another shard. */
-    private void forward(Message message, MoveTarget target, Transaction tx) throws Exception {
-        message.setAddress(target.destination());
+    private void forward(Message message, SimpleString address, MoveTarget target, Transaction tx) throws Exception {
+        message.setAddress(address.equals(target.address()) ? target.destination() : address);
         message.setRoutingType(null);
         MessageEncoding.updateAfterMove(message);
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
         ForwardMode.MOVE.applyTo(stored);
         try {
             var context = new RoutingContextImpl(tx).setDuplicateDetection(false);
+            context.setAddress(target.destination());
             requireStored(MessageRouter.of(server).route(stored, Origin.MOVE, context), target.name());
         } catch (ActiveMQAddressFullException | SendRejectedException refused) {
             throw CmqError.TOO_MANY_MESSAGES.explained(String.valueOf(refused.getMessage()));

@@ -5,6 +5,7 @@ import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.extension.ForwardMode;
+import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
@@ -307,7 +308,8 @@ final class BatchDelivery {
         Binding binding = null;
         if (queue != null && destination.isDirect()) {
             binding = Objects.requireNonNull(server.getPostOffice().getBinding(queue.getName()), "deleted queue");
-            message.setAddress(queue.getAddress());
+            message.setAddress(
+                    QueueAddress.ofMovedMessage(server, message.getAddressSimpleString(), queue.getAddress()));
             message.setRoutingType(queue.getRoutingType());
             MessageEncoding.update(message);
         }

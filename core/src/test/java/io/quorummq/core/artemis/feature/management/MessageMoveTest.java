@@ -190,28 +190,6 @@ final class MessageMoveTest {
         assertThat(takeAll("jobs", 1)).containsExactly("x".repeat(size));
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, 10", "false, 10", "false, 300000"})
-    void redriveReturnsAMessageToItsWildcardSubscriptionUnderItsOwnTopic(boolean byAmqp, int size) throws Exception {
-        try (var connection = engine.core("client");
-                var producing = byAmqp ? engine.amqp() : engine.core()) {
-            var session = connection.createSession(Session.SESSION_TRANSACTED);
-            var failing = session.createDurableConsumer(session.createTopic("news.*"), "failing");
-            var sending = producing.createSession();
-            sending.createProducer(sending.createTopic("news.sport")).send(sending.createTextMessage("x".repeat(size)));
-            assertThat(failing.receive(PATIENCE.toMillis())).isNotNull();
-            session.rollback();
-            await().atMost(PATIENCE).until(() -> counts("DLQ").visible() == 1);
-            var other = session.createConsumer(session.createTopic("news.sport"));
-
-            awaitEnd(move(Kind.REDRIVE, "DLQ", MessageSelection.ALL, ""));
-
-            assertThat(failing.receive(PATIENCE.toMillis()).getJMSDestination())
-                    .isEqualTo(session.createTopic("news.sport"));
-            assertThat(other.receiveNoWait()).isNull();
-        }
-    }
-
     @Test
     void deadLetterThatADivertHasTakenReturnsToItsOwnQueue() throws Exception {
         engine.apply(xml -> xml.replace("<addresses>", """

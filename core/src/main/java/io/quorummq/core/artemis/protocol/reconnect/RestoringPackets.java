@@ -2,17 +2,21 @@
 package io.quorummq.core.artemis.protocol.reconnect;
 
 import io.quorummq.core.artemis.extension.SessionChannels;
+import io.quorummq.core.thread.Poller;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.Interceptor;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.client.ClientSession;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.ServerSessionPacketHandler;
 import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CreateQueueMessage_V2;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionAddMetaDataMessageV2;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionConsumerFlowCreditMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionCreateConsumerMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionForceConsumerDelivery;
@@ -30,10 +34,16 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
  * harmless, because each send also gets a response of its own, and no packet is sent again. This must be the last interceptor.
  */
 public final class RestoringPackets implements Interceptor, ActiveMQServerSessionPlugin {
+    private static final Duration MARK_WAIT_MAX = Duration.ofSeconds(1);
+    private static final Duration MARK_PERIOD = Duration.ofMillis(10);
+
     private final Map<ServerSession, Expected> sessions = new ConcurrentHashMap<>();
 
     /** The connections whose latest request for a session had the older form, which clients from 2.18 on use only to restore one. */
     private final Map<RemotingConnection, Boolean> restoring = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** The connections that a JMS client has marked. The session of the resource adapter may be the one that waits for its mark. */
+    private final Map<RemotingConnection, Boolean> marked = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** The packets of a session that may still belong to its restoration. Used on its network thread. */
     private static final class Expected {
@@ -68,6 +78,20 @@ public final class RestoringPackets implements Interceptor, ActiveMQServerSessio
                 .anyMatch(expected -> expected != null && expected.isRestored);
     }
 
+    /**
+     * Returns whether a restored session belongs to a JMS client, rather than to one of the core API. An interrupted call can
+     * arrive before the client has marked its connection again, so this blocks for a moment if there is no mark.
+     */
+    public static boolean awaitJmsMark(ActiveMQServer server, ServerSession session) throws InterruptedException {
+        return Poller.SYSTEM.until(MARK_WAIT_MAX, MARK_PERIOD, () -> isMarked(server, session.getRemotingConnection()));
+    }
+
+    private static boolean isMarked(ActiveMQServer server, RemotingConnection connection) {
+        return server.getBrokerSessionPlugins().stream()
+                .anyMatch(
+                        plugin -> plugin instanceof RestoringPackets packets && packets.marked.containsKey(connection));
+    }
+
     @Override
     public void afterCreateSession(ServerSession session) {
         if (session.getRemotingConnection() instanceof CoreRemotingConnection connection) {
@@ -88,6 +112,9 @@ public final class RestoringPackets implements Interceptor, ActiveMQServerSessio
             restoring.put(connection, true);
         } else if (packet.getType() == PacketImpl.CREATESESSION_V2) {
             restoring.remove(connection);
+        } else if (packet instanceof SessionAddMetaDataMessageV2 metadata
+                && ClientSession.JMS_SESSION_IDENTIFIER_PROPERTY.equals(metadata.getKey())) {
+            marked.put(connection, true);
         }
         if (!mayRestore(packet)) {
             return true;

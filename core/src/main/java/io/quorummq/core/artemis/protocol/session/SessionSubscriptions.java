@@ -154,7 +154,10 @@ public final class SessionSubscriptions {
         }
         var found = lookup.found();
         last = isSubscription(found) ? lookup : null;
-        var isInterrupted = !lookup.followsTopicQuery() && mayBeInterrupted(name) && isReplaceable(found);
+        var isInterrupted = !lookup.followsTopicQuery()
+                && mayBeInterrupted(name)
+                && isReplaceable(found)
+                && RestoringPackets.awaitJmsMark(server, session);
         isUnused = false;
         if (isInterrupted) {
             // A subscriber leaves such a queue alone, so that a deletion can only come from unsubscribing.
@@ -379,7 +382,10 @@ public final class SessionSubscriptions {
 
     void delete(SimpleString name, boolean enforceSecurity) throws Exception {
         finishDeletion(held);
-        var isInterrupted = enforceSecurity && mayBeInterrupted(name) && isReplaceable(findWithoutQuery(name));
+        var isInterrupted = enforceSecurity
+                && mayBeInterrupted(name)
+                && isReplaceable(findWithoutQuery(name))
+                && RestoringPackets.awaitJmsMark(server, session);
         var lookup = last;
         isUnused = false;
         last = null;

@@ -46,12 +46,23 @@ record LinkSubscription(AMQPSessionContext session, Sender link) {
         return error != null && error.getCondition() != null;
     }
 
-    /** Runs Artemis' opening or closing of the link so that it finds the subscription, however that was spelled. */
-    <T> T run(Callable<T> artemis) throws Exception {
+    /** Runs Artemis' opening of the link so that it finds the subscription, however that was spelled. */
+    <T> T open(Callable<T> artemis) throws Exception {
+        return run(false, artemis);
+    }
+
+    /** Works like {@link #open} for the closing of the link. */
+    <T> T close(Callable<T> artemis) throws Exception {
+        return run(true, artemis);
+    }
+
+    private <T> T run(boolean isClosing, Callable<T> artemis) throws Exception {
         var source = link.getRemoteSource() instanceof Source named ? named : null;
         var isSubscription = source == null || isDurable(source) || has(source, AmqpSupport.SHARED);
         var client = isSubscription ? serverSession(session) : Optional.<TenantSession>empty();
-        return client.isEmpty() ? artemis.call() : client.get().subscriptions().expecting(request(source), artemis);
+        return client.isEmpty()
+                ? artemis.call()
+                : client.get().subscriptions().expecting(request(source, isClosing), artemis);
     }
 
     /** Artemis has no accessor for the session of a link, but both have the same operation context. */
@@ -65,24 +76,35 @@ record LinkSubscription(AMQPSessionContext session, Sender link) {
                 .findAny();
     }
 
-    private SubscriptionRequest request(@Nullable Source source) {
+    private SubscriptionRequest request(@Nullable Source source, boolean isClosing) {
         var connection = session.getAMQPConnectionContext();
         var clientId = connection.getRemoteContainer();
-        var isShared = source == null || has(source, AmqpSupport.SHARED);
         var isGlobal = has(source, AmqpSupport.GLOBAL);
+        var isShared = has(source, AmqpSupport.SHARED) || (source == null && isGlobal);
         var isVolatile = source != null && !isDurable(source);
-        var name = AmqpSupport.createQueueName(
-                connection.isUseCoreSubscriptionNaming(), clientId, link.getName(), isShared, isGlobal, isVolatile);
+        var isCoreNaming = connection.isUseCoreSubscriptionNaming();
+        var name = AmqpSupport.createQueueName(isCoreNaming, clientId, link.getName(), isShared, isGlobal, isVolatile);
+        // Artemis cuts off even an unshared name at a bar when it closes a link, or opens one without a source.
+        var truncatedName = isClosing
+                ? AmqpSupport.createQueueName(isCoreNaming, clientId, nameBeforeBar(), isShared, isGlobal, isVolatile)
+                : AmqpSupport.createQueueName(
+                        isCoreNaming, clientId, link.getName(), isShared || source == null, isGlobal, isVolatile);
         var otherName = otherName(name, isShared, isGlobal, isVolatile);
         if (source == null || source.getAddress() == null) {
-            return new SubscriptionRequest(name, otherName, null, null);
+            return new SubscriptionRequest(name, truncatedName, otherName, null, null);
         }
         var topic = SimpleString.of(ParameterisedAddress.extractAddress(source.getAddress()));
         return new SubscriptionRequest(
                 name,
+                truncatedName,
                 CompositeAddress.isFullyQualified(topic) ? name : otherName,
                 topic,
                 SimpleString.of(filter(source, clientId)));
+    }
+
+    private String nameBeforeBar() {
+        var bar = link.getName().indexOf('|');
+        return bar < 0 ? link.getName() : link.getName().substring(0, bar);
     }
 
     private SimpleString otherName(SimpleString name, boolean isShared, boolean isGlobal, boolean isVolatile) {

@@ -28,7 +28,7 @@ class PacingController extends DefaultSenderController {
     @Override
     public Consumer init(ProtonServerSenderContext link) throws Exception {
         try {
-            return subscription.run(() -> super.init(link));
+            return subscription.open(() -> super.init(link));
         } catch (ActiveMQNonExistentQueueException | ActiveMQAddressDoesNotExistException deleted) {
             throw new ActiveMQAMQPNotFoundException(deleted.getMessage());
         }
@@ -37,7 +37,7 @@ class PacingController extends DefaultSenderController {
     @Override
     public void close(boolean endsSource) throws Exception {
         if (endsSource) {
-            subscription.run(() -> {
+            subscription.close(() -> {
                 super.close(true);
                 return true;
             });

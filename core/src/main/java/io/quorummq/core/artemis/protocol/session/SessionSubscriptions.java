@@ -135,7 +135,8 @@ public final class SessionSubscriptions {
         }
     }
 
-    QueueQueryResult query(SimpleString name) throws Exception {
+    QueueQueryResult query(SimpleString requested) throws Exception {
+        var name = untruncated(requested);
         var before = topics.end();
         var topic = before != null && before.maySubscribe() ? before.address() : null;
         var previous = last;
@@ -166,6 +167,12 @@ public final class SessionSubscriptions {
         }
         var request = expected;
         return request != null && found.isExists() ? withSpelling(found, request.filter()) : found;
+    }
+
+    /** A truncated name may be that of another subscription of the client. */
+    private SimpleString untruncated(SimpleString name) {
+        var request = expected;
+        return request != null && request.truncatedName().equals(name) ? request.name() : name;
     }
 
     private Lookup find(SimpleString name, @Nullable SimpleString queried) throws Exception {
@@ -368,7 +375,8 @@ public final class SessionSubscriptions {
     }
 
     /** Returns the queue that a client means by this name. */
-    SimpleString actualName(SimpleString name) throws Exception {
+    SimpleString actualName(SimpleString requested) throws Exception {
+        var name = untruncated(requested);
         var lookup = last;
         if (lookup != null && lookup.requested().equals(name)) {
             if (lookup.equals(irreplaceable)) {
@@ -380,7 +388,8 @@ public final class SessionSubscriptions {
         return otherNameOf(name).equals(name) ? name : find(name, null).actual();
     }
 
-    void delete(SimpleString name, boolean enforceSecurity) throws Exception {
+    void delete(SimpleString requested, boolean enforceSecurity) throws Exception {
+        var name = untruncated(requested);
         finishDeletion(held);
         var isInterrupted = enforceSecurity
                 && mayBeInterrupted(name)

@@ -345,9 +345,10 @@ public final class StompSubscriptions {
     private <T extends @Nullable Object> T expecting(String durableName, @Nullable SimpleString topic, Callable<T> work)
             throws Exception {
         var ofJms = DestinationUtil.createQueueNameForSubscription(true, connection.getClientID(), durableName);
+        var name = queueName(durableName);
         return ((TenantSession) session)
                 .subscriptions()
-                .expecting(new SubscriptionRequest(queueName(durableName), ofJms, topic, null), work);
+                .expecting(new SubscriptionRequest(name, name, ofJms, topic, null), work);
     }
 
     /** Returns the queue of a durable subscription, or null if the subscription does not exist. */

@@ -196,4 +196,49 @@ final class AmqpUnsubscribeTest {
             await().atMost(PATIENCE).until(() -> subscriptions().isEmpty());
         }
     }
+
+    @ParameterizedTest
+    @EnumSource
+    void expiringLinkWithABarInItsNameEndsOnlyItsOwnSubscription(Place place) throws Exception {
+        start(place);
+        try (var client = new AmqpClient(entry)) {
+            var connection = client.connection();
+            connection.openReceiver(topic, durable()).openFuture().get().close();
+            var other = subscriptions().getFirst().getName().toString();
+            var options = durable().linkName("all|eu");
+            options.sourceOptions().expiryPolicy(ExpiryPolicy.LINK_CLOSE);
+            var receiver = connection.openReceiver(topic, options).openFuture().get();
+            assertThat(subscriptions()).hasSize(2);
+
+            receiver.close();
+
+            assertThat(remainingSubscription()).isEqualTo(other);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void linkWithoutASourceAndWithABarInItsNameEndsOnlyItsOwnSubscription(Place place) throws Exception {
+        start(place);
+        try (var client = new RawAmqpClient(entry)) {
+            client.subscribe(topic, "all.news");
+            var other = subscriptions().getFirst().getName().toString();
+            client.subscribe(topic, "all.news|eu");
+            assertThat(subscriptions()).hasSize(2);
+
+            assertThat(client.unsubscribe("all.news|eu")).isTrue();
+
+            assertThat(remainingSubscription()).isEqualTo(other);
+            assertThat(client.unsubscribe("all.news|eu")).isFalse();
+            assertThat(remainingSubscription()).isEqualTo(other);
+        }
+    }
+
+    private String remainingSubscription() {
+        return await().atMost(PATIENCE)
+                .until(this::subscriptions, queues -> queues.size() == 1)
+                .getFirst()
+                .getName()
+                .toString();
+    }
 }

@@ -12,9 +12,12 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.qpid.proton.Proton;
+import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.messaging.Accepted;
 import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.messaging.Target;
+import org.apache.qpid.proton.amqp.messaging.TerminusDurability;
+import org.apache.qpid.proton.amqp.messaging.TerminusExpiryPolicy;
 import org.apache.qpid.proton.amqp.transport.DeliveryState;
 import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.EndpointState;
@@ -82,6 +85,38 @@ final class RawAmqpClient implements AutoCloseable {
         receiver.setTarget(new Target());
         receiver.open();
         return receiver;
+    }
+
+    /** Attaches a link without a source and closes it. Returns whether the broker has found a subscription for it. */
+    boolean unsubscribe(String linkName) throws IOException {
+        var receiver = session.receiver(linkName);
+        receiver.setTarget(new Target());
+        receiver.open();
+        until(() -> receiver.getRemoteState() != EndpointState.UNINITIALIZED);
+        var isFound = receiver.getRemoteSource() != null;
+        close(receiver);
+        return isFound;
+    }
+
+    /** Creates a durable subscription, and closes its link. */
+    void subscribe(String topic, String linkName) throws IOException {
+        var source = new Source();
+        source.setAddress(topic);
+        source.setCapabilities(Symbol.valueOf("topic"));
+        source.setDurable(TerminusDurability.UNSETTLED_STATE);
+        source.setExpiryPolicy(TerminusExpiryPolicy.NEVER);
+        var receiver = session.receiver(linkName);
+        receiver.setSource(source);
+        receiver.setTarget(new Target());
+        receiver.open();
+        until(() -> receiver.getRemoteState() != EndpointState.UNINITIALIZED);
+        close(receiver);
+    }
+
+    private void close(Receiver receiver) throws IOException {
+        receiver.close();
+        until(() -> receiver.getRemoteState() == EndpointState.CLOSED);
+        receiver.free();
     }
 
     /** Returns the next delivery, whose context is the encoded message. */

@@ -7,7 +7,7 @@ import org.apache.qpid.jms.provider.Provider;
 
 /**
  * The Qpid JMS connection factory behind {@link QuorumMqConnectionFactory}. It adds a {@link RecoveryTimeout} to each
- * connection, so that reconnecting after a failover cannot hang forever, and a {@link DuplicateIdAssigner}.
+ * connection, so that reconnecting after a failover cannot hang forever, a {@link DuplicateIdAssigner} and a {@link FailureReporter}.
  */
 final class QpidFactory extends JmsConnectionFactory {
     private static final long serialVersionUID = 1L;
@@ -21,6 +21,7 @@ final class QpidFactory extends JmsConnectionFactory {
 
     @Override
     protected Provider createProvider(URI uri) throws Exception {
-        return new DuplicateIdAssigner(new RecoveryTimeout(super.createProvider(uri)), idempotentSends);
+        return new FailureReporter(
+                new DuplicateIdAssigner(new RecoveryTimeout(super.createProvider(uri)), idempotentSends));
     }
 }

@@ -5,7 +5,7 @@ void main() {
     var env = System.getenv();
     var host = env.getOrDefault("QUORUMMQ_HOST", "127.0.0.1");
     var port = env.getOrDefault("QUORUMMQ_AMQP_PORT", "5672");
-    var factory = new JmsConnectionFactory("amqp://" + host + ":" + port);
+    var factory = new JmsConnectionFactory("amqp://" + host + ":" + port + "?jms.redeliveryPolicy.maxRedeliveries=9");
 
     try (var context = factory.createContext(
             env.get("QUORUMMQ_SECRET_ID"), env.get("QUORUMMQ_SECRET_KEY"), JMSContext.CLIENT_ACKNOWLEDGE)) {

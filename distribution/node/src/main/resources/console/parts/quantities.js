@@ -12,6 +12,10 @@ export const SECONDS = [
   [60, "minutes", "minute", "min"],
   [1, "seconds", "second", "s", ""],
 ];
+export const MILLISECONDS = [
+  ...SECONDS.slice(1).map(([size, ...names]) => [size * 1000, ...names]),
+  [1, "milliseconds", "millisecond", "ms"],
+];
 export const BYTES = [
   [2 ** 30, "GiB", "GiB", "GB"],
   [2 ** 20, "MiB", "MiB", "MB"],
@@ -26,11 +30,11 @@ const NUMBER_AND_UNIT = /^((?:\d{1,3}(?:,\d{3})+|\d+)(?:\.\d+)?)\s*([a-z]*)$/;
 
 /**
  * Formats the value of a quantity in the largest unit that keeps it exact. A quantity is { label, units, min, max,
- * unset, hint }, where `unset` describes the empty value. The range is only a hint, because the server validates it.
+ * unset, hint, isDecimal }, where `unset` describes the empty value. The range is only a hint, because the server validates it.
  */
-export function quantityText({ units = NO_UNIT, unset = "no limit" }, value) {
-  if (value === "") {
-    return unset;
+export function quantityText({ units = NO_UNIT, unset = "no limit", isDecimal = false }, value) {
+  if (value === "" || isDecimal) {
+    return `${value}` || unset;
   }
   const [size, plural, singular] = units.find(([size]) => value >= size && value % size === 0) ?? units.at(-1);
   return `${number(value / size)} ${value / size === 1 ? singular : plural}`.trim();
@@ -62,9 +66,10 @@ function parse(quantity, input) {
   const [size] = units.find(([, ...names]) => names.some((name) => name.toLowerCase() === unit)) ?? [];
   // Rounding removes the floating-point error of a value such as 1.1 hours.
   const value = Number((digits.replaceAll(",", "") * size).toFixed(6));
-  if (!Number.isSafeInteger(value)) {
+  if (!(quantity.isDecimal ? Number.isFinite(value) : Number.isSafeInteger(value))) {
     const names = units.map(([, plural]) => plural).join(", ");
-    throw new Error(`${label}: "${input}" is not valid. Enter a whole number${names && ` with a unit (${names})`}.`);
+    const kind = quantity.isDecimal ? "number" : "whole number";
+    throw new Error(`${label}: "${input}" is not valid. Enter a ${kind}${names && ` with a unit (${names})`}.`);
   }
   return `${value}`;
 }

@@ -6,9 +6,19 @@ import { html } from "../lib/preact.js";
 import { Answered, Card, Facts } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
 import { Field, Form, Switch } from "../parts/form.js";
-import { BYTES, MESSAGES, parseQuantities, quantityFields, quantityText, SECONDS } from "../parts/quantities.js";
+import {
+  BYTES,
+  MESSAGES,
+  MILLISECONDS,
+  parseQuantities,
+  quantityFields,
+  quantityText,
+  SECONDS,
+} from "../parts/quantities.js";
 import { useQuery } from "../query.js";
 
+const INHERITED = "from broker.xml";
+const DELAY = { units: MILLISECONDS, min: 0, max: 604_800_000, unset: INHERITED };
 const NUMBERS = {
   visibilityTimeout: { label: "Visibility timeout", units: SECONDS, min: 1, max: 43_200, unset: "default" },
   ackTimeoutSeconds: { label: "Acknowledgement timeout", units: SECONDS, min: 1, max: 604_800 },
@@ -19,6 +29,10 @@ const NUMBERS = {
   maxMsgSize: { label: "Maximum message size", units: BYTES, min: 1024, max: 1_048_576 },
   maxQps: { label: "Maximum sends per second", min: 1, max: 1_000_000_000 },
   maxBps: { label: "Maximum bytes per second", units: BYTES, hint: "1 to 2,000,000,000 bytes" },
+  retryDelayMillis: { label: "First retry delay", ...DELAY },
+  retryMultiplier: { label: "Retry multiplier", isDecimal: true, min: 1, max: 100, unset: INHERITED },
+  maxRetryDelayMillis: { label: "Longest retry delay", ...DELAY },
+  retryJitter: { label: "Retry jitter", isDecimal: true, min: 0, max: 1, unset: INHERITED },
 };
 const POLICY = {
   maxReceiveCount: { label: "Dead-letter after (receives)", min: 1, max: 1000, unset: "none" },
@@ -42,15 +56,20 @@ function valuesOf(attributes) {
   ]);
 }
 
-/** Builds the complete dead-letter policy, because its fields cannot be set individually. */
+/** Builds the complete dead-letter policy, which replaces the present one. */
 function policyOf({ deadLetterQueueName, maxReceiveCount, maxTimeToLive }) {
   if (!deadLetterQueueName && !maxReceiveCount && !maxTimeToLive) {
     return { deadLetterPolicy: "none" };
   }
-  if (!deadLetterQueueName || Boolean(maxReceiveCount) === Boolean(maxTimeToLive)) {
-    throw new Error("Enter a dead-letter queue and either a receive count or a time limit, or leave all three empty.");
+  if (maxTimeToLive && (maxReceiveCount || !deadLetterQueueName)) {
+    throw new Error("A time limit needs a dead-letter queue, and cannot be combined with a receive count.");
   }
-  return { deadLetterQueueName, policy: maxReceiveCount ? 0 : 1, maxReceiveCount, maxTimeToLive };
+  const policy = {
+    ...(deadLetterQueueName && { deadLetterQueue: deadLetterQueueName }),
+    ...(maxReceiveCount && { policy: 0, maxReceiveCount: Number(maxReceiveCount) }),
+    ...(maxTimeToLive && { policy: 1, maxTimeToLive: Number(maxTimeToLive) }),
+  };
+  return { deadLetterPolicy: JSON.stringify(policy) };
 }
 
 /** Returns the label of an attribute and the text of its change. */

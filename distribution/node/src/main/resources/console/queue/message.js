@@ -64,6 +64,11 @@ function Message({ place, listed }) {
     Enqueued: time(message.enqueuedMillis),
     "Sent as": message.sentId,
     Attempts: attemptsOf(message),
+    ...(message.deadLetterFailure && {
+      "Last failure": message.deadLetterFailure,
+      "Last consumer": message.deadLetterConsumer,
+      "Last error": message.deadLetterError,
+    }),
     Size: bytes(message.size),
     ...message.headers,
     ...Object.fromEntries(FIELDS.filter((name) => name in message).map((name) => [name, message[name]])),

@@ -2,6 +2,7 @@
 package io.quorummq.definitions;
 
 import io.quorummq.core.json.Json;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.topic.WebhookUrls;
 import io.quorummq.rest.api.AttributeSchemas;
 import java.util.Collection;
@@ -26,6 +27,8 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
     static final String NONE = "none";
 
     private static final Set<String> LISTS = Set.of("filterTag", "bindingKey", "roles");
+    private static final Set<String> DECIMALS =
+            Set.of(QueueAttribute.RETRY_MULTIPLIER.parameter(), QueueAttribute.RETRY_JITTER.parameter());
     private static final Set<String> FLAGS = Set.of(
             "nonDestructive", "exclusive", "trace", "orderedGroups", "ordered", "includeMetadata", "signed", "spread");
 
@@ -76,14 +79,18 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
 
     /** Converts a value that is written as in the REST API. */
     private static @Nullable Object inCmqForm(String name, @Nullable Object value) {
-        if (value instanceof Map<?, ?> policy && policy.containsKey("queue")) {
+        if (value instanceof Map<?, ?> policy) {
             var members = new LinkedHashMap<Object, @Nullable Object>(policy);
-            members.put(QueueImportPlanner.DEAD_LETTER_QUEUE, members.remove("queue"));
-            var age = members.remove("maxAgeSeconds");
-            if (age != null) {
-                members.put("maxTimeToLive", age);
+            Map.of("queue", QueueImportPlanner.DEAD_LETTER_QUEUE, "maxAgeSeconds", "maxTimeToLive")
+                    .forEach((rest, cmq) -> {
+                        if (members.containsKey(rest)) {
+                            members.put(cmq, members.remove(rest));
+                        }
+                    });
+            var isByAge = members.containsKey("maxTimeToLive");
+            if (isByAge || members.containsKey("maxReceiveCount")) {
+                members.putIfAbsent("policy", isByAge ? 1L : 0L);
             }
-            members.putIfAbsent("policy", age == null ? 0L : 1L);
             return members;
         }
         return value instanceof String text ? AttributeSchemas.cmqValue(name, text) : value;
@@ -110,6 +117,7 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
         if (value instanceof String
                 || value instanceof Long
                 || value instanceof Integer
+                || (value instanceof Double && DECIMALS.contains(name))
                 || (name.equals(DefinitionSection.POLICY) && value instanceof Map)) {
             return value;
         }

@@ -121,7 +121,7 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
         params.text("filter").ifPresent(filter -> MessageSelector.check("filter", filter));
     }
 
-    /** Validates the queue's attributes and returns whether it has a dead-letter policy. */
+    /** Validates the queue's attributes and returns whether it names a dead-letter queue. */
     private boolean checkAttributes(Definition queue) {
         requireCmqQueue(queue);
         qualified(queue).ifPresent(found -> {
@@ -132,20 +132,15 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
             }
             found.requireSupported(attributes(queue));
         });
-        var policy = attributes(queue).deadLetterPolicy();
-        if (policy.isEmpty()) {
+        var named = attributes(queue).deadLetterQueue();
+        if (named.isEmpty()) {
             return false;
         }
-        var target =
-                plan.afterImport(DefinitionSection.QUEUES, policy.get().target().value());
+        var target = plan.afterImport(DefinitionSection.QUEUES, named.get().value());
         requireTarget(target);
         qualified(queue).ifPresent(found -> found.requireOtherAddress(new QueueName(target.name())));
-        if (attributes(target).deadLetterPolicy().isPresent() || sources(queue) > 0) {
+        if (attributes(target).deadLetterQueue().isPresent() || sources(queue) > 0) {
             throw CmqError.DEAD_LETTER_NESTED.because(DEAD_LETTER_QUEUE, target.name());
-        }
-        if (sources(target) > Limits.DEFAULT.deadLetterSources()) {
-            throw CmqError.DEAD_LETTER_TOO_MANY_SOURCES.because(
-                    DEAD_LETTER_QUEUE, target.name(), "at most " + Limits.DEFAULT.deadLetterSources() + " sources");
         }
         return true;
     }

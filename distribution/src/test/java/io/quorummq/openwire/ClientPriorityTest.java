@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.model.RestClient;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -16,6 +17,7 @@ import jakarta.jms.XASession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,6 +62,11 @@ final class ClientPriorityTest {
             xa range    | +4a +4b +9a +4c start 9a 4a end               | 4b 4c
             """)
     void messagesThatWereNotReceivedRemain(String mode, String script, String left) throws Exception {
+        var rest = new RestClient(NODE.cmqEndpoint(), SharedOpenWireNode.CREDENTIAL);
+        var hasDeadLetters = script.contains("!");
+        if (hasDeadLetters) {
+            rest.call("PUT", "/queues/" + name, Map.of("deadLetterPolicy", Map.of("maxReceiveCount", 1)));
+        }
         try (var sender = NODE.classic("");
                 var connection = connect(mode)) {
             connection.setClientID(name);
@@ -73,6 +80,10 @@ final class ClientPriorityTest {
                 default -> connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
             };
             run(mode, script, session, sending);
+            if (hasDeadLetters) {
+                // The close counts for a message that an urgent one has overtaken.
+                rest.call("PATCH", "/queues/" + name, Map.of("deadLetterPolicy", Map.of()));
+            }
             session.close();
 
             // The response follows the acknowledgements and the release of the other messages.

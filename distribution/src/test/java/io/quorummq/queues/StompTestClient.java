@@ -37,7 +37,7 @@ public final class StompTestClient implements AutoCloseable {
         return next();
     }
 
-    void write(String line) throws Exception {
+    public void write(String line) throws Exception {
         connection.sendFrame(frame(line, ""));
     }
 

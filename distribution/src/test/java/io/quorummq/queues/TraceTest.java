@@ -85,7 +85,12 @@ final class TraceTest {
 
         var events = awaitStages("queueName=jobs msgId=" + id, "produced stored delivered returned dead-lettered");
         assertThat(column(events, "detail"))
-                .containsExactly("", "", "attempt 1", "its lease ended", "to dead: received 1 times");
+                .containsExactly(
+                        "",
+                        "",
+                        "attempt 1",
+                        "its lease ended",
+                        "to dead: received 1 times; last failure: lease-expired (" + USER + " by CMQ)");
         assertThat(column(events, "client")).containsExactly(USER + " by CMQ", "", USER + " by CMQ", "", "");
         assertThat(awaitStages("queueName=dead msgId=" + id, "produced stored delivered deleted")
                         .get(0))

@@ -4,6 +4,7 @@ package io.quorummq.rest.api;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -92,9 +93,20 @@ final class ActionParameters {
         switch (field.type()) {
             case TEXT -> put(parameter, text(field, cast(String.class, field, value, path), path));
             case INTEGER -> put(parameter, wholeNumber(field, value, path));
+            case NUMBER ->
+                put(
+                        parameter,
+                        cast(JsonBody.NumberLiteral.class, field, value, path).text());
             case FLAG -> put(parameter, cast(Boolean.class, field, value, path) ? "1" : "0");
             case FREE_OBJECT -> put(parameter, JsonBody.format(cast(Map.class, field, value, path), path));
-            case OBJECT -> addMembers(field.members(), cast(Map.class, field, value, path), path + ".", suffix);
+            case OBJECT -> {
+                Map<?, ?> members = cast(Map.class, field, value, path);
+                addMembers(field.members(), members, path + ".", suffix);
+                if (field.presence() == Field.Presence.REMOVABLE
+                        && members.values().stream().allMatch(Objects::isNull)) {
+                    put(parameter, NONE);
+                }
+            }
             case TEXTS, OBJECTS -> addElements(field, cast(List.class, field, value, path), path);
         }
     }

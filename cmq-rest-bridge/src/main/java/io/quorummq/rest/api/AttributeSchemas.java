@@ -4,6 +4,7 @@ package io.quorummq.rest.api;
 import static io.quorummq.rest.api.Field.choice;
 import static io.quorummq.rest.api.Field.flag;
 import static io.quorummq.rest.api.Field.integer;
+import static io.quorummq.rest.api.Field.number;
 import static io.quorummq.rest.api.Field.object;
 import static io.quorummq.rest.api.Field.text;
 import static io.quorummq.rest.api.Field.texts;
@@ -19,7 +20,7 @@ public final class AttributeSchemas {
             integer("maxBytesPerSecond").as("maxBps").removable());
 
     private static final Schema DEAD_LETTER_POLICY = Schema.of(
-            text("queue").as("deadLetterQueueName").required(),
+            text("queue").as("deadLetterQueueName"),
             integer("maxReceiveCount"),
             integer("maxAgeSeconds").as("maxTimeToLive"));
 
@@ -35,6 +36,10 @@ public final class AttributeSchemas {
                     flag("trace"),
                     flag("orderedGroups"),
                     integer("ackTimeoutSeconds").removable(),
+                    integer("retryDelayMillis").removable(),
+                    number("retryMultiplier").removable(),
+                    integer("maxRetryDelayMillis").removable(),
+                    number("retryJitter").removable(),
                     object("deadLetterPolicy", DEAD_LETTER_POLICY).removable());
 
     static final Schema TOPIC_CHANGES = Schema.of(integer("maxMessageBytes").as("maxMsgSize"), flag("trace"));

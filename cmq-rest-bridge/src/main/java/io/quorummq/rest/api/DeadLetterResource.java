@@ -51,7 +51,10 @@ public final class DeadLetterResource {
                     integer("receiveCount").as("attempts").required(),
                     integer("expireTime"),
                     text("deadLetterSourceQueue").as("sourceQueue"),
-                    text("deadLetterReason").as("reason"))
+                    text("deadLetterReason").as("reason"),
+                    text("deadLetterFailure"),
+                    text("deadLetterConsumer"),
+                    text("deadLetterError"))
             .and(MessageResource.FIELDS);
 
     static final Schema BROWSED = Schema.of(

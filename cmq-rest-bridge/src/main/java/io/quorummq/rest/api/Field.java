@@ -24,6 +24,7 @@ record Field(
     enum Type {
         TEXT("a string"),
         INTEGER("a whole number"),
+        NUMBER("a number"),
         FLAG("true or false"),
         TEXTS("an array of strings"),
         OBJECT("an object"),
@@ -62,6 +63,10 @@ record Field(
 
     static Field integer(String name) {
         return of(name, Type.INTEGER, List.of());
+    }
+
+    static Field number(String name) {
+        return of(name, Type.NUMBER, List.of());
     }
 
     static Field flag(String name) {

@@ -61,6 +61,9 @@ public final class MessageResource {
                     text("producerMessageId").as("producerMsgId"),
                     text("deadLetterSourceQueue"),
                     text("deadLetterReason"),
+                    text("deadLetterFailure"),
+                    text("deadLetterConsumer"),
+                    text("deadLetterError"),
                     integer("omittedFields"));
 
     static final Schema SENT = Schema.of(ID);

@@ -3,11 +3,15 @@ package io.quorummq.rest.api;
 
 import static io.quorummq.rest.api.Field.flag;
 import static io.quorummq.rest.api.Field.integer;
+import static io.quorummq.rest.api.Field.number;
+import static io.quorummq.rest.api.Field.object;
 import static io.quorummq.rest.api.Field.objects;
 import static io.quorummq.rest.api.Field.text;
 import static io.quorummq.rest.api.Field.texts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.rest.action.RetryPolicyMembers;
+import io.quorummq.rest.action.queue.AttributeParams;
 import io.quorummq.rest.json.JsonValues;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -29,10 +33,20 @@ public final class QueueResource {
     private static final Schema SUMMARY = Schema.of(
             text("name").as("queueName").required(), text("id").as("queueId").required());
 
+    private static final Schema RETRY_POLICY = Schema.of(
+            integer("maxReceiveCount").required(),
+            integer("retryDelayMillis").required(),
+            number("retryMultiplier").required(),
+            integer("maxRetryDelayMillis").required(),
+            number("retryJitter").required(),
+            text("deadLetterQueue"),
+            texts("setByQueue").required());
+
     static final Schema QUEUE = SUMMARY.and(AttributeSchemas.QUEUE)
             .and(
                     text("address"),
                     flag("paused"),
+                    object(RetryPolicyMembers.NAME, RETRY_POLICY),
                     integer("visibleMessages").as("activeMsgNum").required(),
                     integer("leasedMessages").as("inactiveMsgNum").required(),
                     integer("delayedMessages").as("delayMsgNum").required(),
@@ -122,15 +136,16 @@ public final class QueueResource {
     private static RestCall withAttributes(ContainerRequestContext context) {
         var call = RestCall.withJson(context, AttributeSchemas.QUEUE, QUEUE);
         var given = call.parameters().values();
-        if (given.containsKey("deadLetterQueueName")) {
-            var isByAge = given.containsKey("maxTimeToLive");
-            if (isByAge == given.containsKey("maxReceiveCount")) {
-                throw ProblemType.INVALID_REQUEST.because(
-                        "deadLetterPolicy needs either maxReceiveCount or maxAgeSeconds, but not both");
-            }
-            call.parameters().put("policy", isByAge ? "1" : "0");
-            call.parameters().rename("deadLetterQueue", "deadLetterPolicy.queue");
+        var isByAge = given.containsKey("maxTimeToLive");
+        if (isByAge && given.containsKey("maxReceiveCount")) {
+            throw ProblemType.INVALID_REQUEST.because(
+                    "deadLetterPolicy may have maxReceiveCount or maxAgeSeconds, but not both");
         }
+        if (isByAge || given.containsKey("maxReceiveCount")) {
+            call.parameters().put("policy", isByAge ? "1" : "0");
+        }
+        call.parameters().put(AttributeParams.WHOLE_POLICY, "1");
+        call.parameters().rename("deadLetterQueue", "deadLetterPolicy.queue");
         return call;
     }
 
@@ -142,7 +157,7 @@ public final class QueueResource {
         }
         if (members.get("deadLetterPolicy") instanceof String json) {
             var policy = JsonValues.parse(json.getBytes(UTF_8));
-            policy.put("deadLetterQueueName", String.valueOf(members.get("deadLetterTarget")));
+            policy.put("deadLetterQueueName", members.getOrDefault("deadLetterTarget", ""));
             members.put("deadLetterPolicy", policy);
         }
         members.putIfAbsent("orderedGroups", 0);

@@ -67,7 +67,7 @@ record Schema(List<Field> fields) {
 
     private static Object convert(Field field, Object value) {
         return switch (field.type()) {
-            case INTEGER, TEXTS, FREE_OBJECT -> value;
+            case INTEGER, NUMBER, TEXTS, FREE_OBJECT -> value;
             case FLAG -> ((Number) value).intValue() != 0;
             case TEXT -> field.choices().isEmpty() ? value : choiceFor(field, value.toString());
             case OBJECT -> new Schema(field.members()).select((Map<?, ?>) value);

@@ -258,6 +258,7 @@ final class OpenApiDocumentTest {
         return switch ((String) schema.get("type")) {
             case "string" -> Field.Type.TEXT;
             case "integer" -> Field.Type.INTEGER;
+            case "number" -> Field.Type.NUMBER;
             case "boolean" -> Field.Type.FLAG;
             case "array" -> typeOf(at(schema, "items")) == Field.Type.TEXT ? Field.Type.TEXTS : Field.Type.OBJECTS;
             default -> schema.containsKey("properties") ? Field.Type.OBJECT : Field.Type.FREE_OBJECT;
@@ -272,7 +273,7 @@ final class OpenApiDocumentTest {
                 requiredOf(schema).stream()
                         .collect(Collectors.toMap(
                                 name -> name, name -> example(at(schema, "properties", (String) name))));
-            case INTEGER -> 1;
+            case INTEGER, NUMBER -> 1;
             default -> "1";
         };
     }

@@ -21,6 +21,7 @@ import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.queue.TimingStatistics;
+import io.quorummq.core.reflect.Proxies;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.trace.Traces;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -350,7 +352,7 @@ final class InMemoryBroker implements Broker {
             public CompletionStage<List<ReceiptHandle>> release(List<ReceiptHandle> handles, Duration delay) {
                 var invalid = changeLeases(queue, handles, message -> {
                     message.handle = null;
-                    message.visibleAt = clock.instant().plus(delay);
+                    message.visibleAt = clock.instant().plus(Objects.requireNonNullElse(delay, Duration.ZERO));
                 });
                 wakeAll();
                 return CompletableFuture.completedStage(invalid);
@@ -505,6 +507,9 @@ final class InMemoryBroker implements Broker {
 
     @Override
     public Inventory inventory(String account) {
-        throw new UnsupportedOperationException();
+        return Proxies.of(Inventory.class, (_, method, _) -> switch (method.getName()) {
+            case "retryPolicy" -> Optional.empty();
+            default -> throw new UnsupportedOperationException();
+        });
     }
 }

@@ -84,7 +84,7 @@ final class RestRequestsTest {
             POST /queues/orders/discard    | {"messageIds": []}                          | at least one element
             POST /queues/orders/discard    | {"reason": ""}                              | not empty
             PATCH /queues/orders           | {"maxMessageBytes": 1}                      | (maxMessageBytes=1
-            PATCH /queues/orders           | {"deadLetterPolicy": {"queue": "q"}}        | either maxReceiveCount or maxAgeSeconds
+            PATCH /queues/orders           | {"deadLetterPolicy": {"maxAgeSeconds": 9}}  | deadLetterPolicy.queue=missing
             PATCH /topics/t/subscriptions/s | {"signatureKey": "none"}                   | null to remove
             """)
     void invalidRequestIsExplainedAndStoresNothing(String request, String body, String detail) {

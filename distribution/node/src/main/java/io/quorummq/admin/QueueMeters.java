@@ -184,6 +184,10 @@ final class QueueMeters {
                     "quorummq.queue.ack.timeouts",
                     "Consumers disconnected by a queue's acknowledgement timeout since this node became the leader",
                     _ -> (double) delivery.ackTimeouts());
+            counter(
+                    "quorummq.queue.retries",
+                    "Failed deliveries after which the message stayed in its queue, since this node became the leader",
+                    _ -> (double) delivery.retries());
             gauge("quorummq.queue.paused", "1 if a queue is paused, otherwise 0", _ -> delivery.isPaused() ? 1 : 0);
         }
 

@@ -25,7 +25,7 @@ record FixedInventory(List<QueueSummary> queues) implements Inventory {
                 false,
                 true,
                 new QueueStatistics(visible, 0, 0, 0, 2, 30_000, 7, 4, 0, 3, false),
-                new DeliveryStatus(true, 0, 15_000, 1, 6),
+                new DeliveryStatus(true, 0, 15_000, 1, 6, 7),
                 Duration.ofSeconds(40));
     }
 

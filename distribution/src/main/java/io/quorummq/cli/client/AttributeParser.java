@@ -56,6 +56,9 @@ public record AttributeParser(String of, List<String> names, List<String> lists)
         if (cmqName.endsWith("Seconds") || OTHER_DURATIONS.contains(cmqName)) {
             return Optional.of(Units.SECONDS);
         }
+        if (cmqName.endsWith("DelayMillis")) {
+            return Optional.of(Units.MILLIS);
+        }
         return SIZES.contains(cmqName) ? Optional.of(Units.BYTES) : Optional.empty();
     }
 

@@ -12,6 +12,7 @@ import io.quorummq.rest.api.AttributeSchemas;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -75,12 +76,29 @@ public final class AttributePrinter {
         print(out, attributes, name -> false);
     }
 
+    /** Prints each part of a queue's effective retry policy, and where it comes from. */
+    public static void printRetryPolicy(PrintWriter out, Map<?, ?> policy) {
+        var own = policy.get("setByQueue") instanceof List<?> names ? names : List.of();
+        policy.forEach((name, value) -> {
+            if (!(value instanceof List)) {
+                var isNone = value.equals("")
+                        || (name.equals("maxReceiveCount") && value.toString().equals("0"));
+                out.printf(
+                        "%-26s %s (%s)%n",
+                        "retry." + name,
+                        isNone ? "none" : Terminal.printable(plainValue(name.toString(), value)),
+                        own.contains(name) ? "queue" : "address settings");
+            }
+        });
+    }
+
     private static Object plainValue(String name, Object value) {
         if (name.equals("deadLetterPolicy") && value instanceof String json) {
             var policy = new ResponseRow(Json.parse(json.getBytes(UTF_8)));
-            return policy.members().containsKey("maxTimeToLive")
-                    ? "at the age of " + Units.SECONDS.format(policy.number("maxTimeToLive"))
-                    : "after " + policy.number("maxReceiveCount") + " deliveries";
+            if (policy.members().containsKey("maxTimeToLive")) {
+                return "at the age of " + Units.SECONDS.format(policy.number("maxTimeToLive"));
+            }
+            return "after " + policy.members().getOrDefault("maxReceiveCount", "the configured") + " deliveries";
         }
         if (!(value instanceof Number number)) {
             return value;
@@ -105,7 +123,7 @@ public final class AttributePrinter {
 
     /** Converts timestamps to a readable form. CMQ reports them as seconds since the Unix epoch. */
     private static Object displayValue(String name, Object value) {
-        if (name.endsWith("Millis") && value instanceof Number millis) {
+        if (name.endsWith("Millis") && AttributeParser.unitsOf(name).isEmpty() && value instanceof Number millis) {
             return millis.longValue() == 0 ? "none" : Instant.ofEpochMilli(millis.longValue());
         }
         if (!TIMES.contains(name) || !(value instanceof Number seconds)) {

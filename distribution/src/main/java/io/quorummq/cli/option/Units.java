@@ -12,6 +12,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The units that may follow a number on the command line. */
 public enum Units {
     SECONDS(Map.of("s", 1L, "m", 60L, "h", 3_600L, "d", 86_400L)),
+    MILLIS(Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L)),
     BYTES(Map.of("b", 1L, "kb", 1L << 10, "mb", 1L << 20, "gb", 1L << 30));
 
     private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,9})([a-z]+)");

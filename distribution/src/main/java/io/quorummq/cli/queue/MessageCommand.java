@@ -60,7 +60,8 @@ public final class MessageCommand extends CmqCommand implements Runnable {
                             names = "--delay",
                             paramLabel = "SECONDS",
                             converter = Units.SecondsConverter.class,
-                            description = "Seconds until the message can be received again (default: 0)")
+                            description =
+                                    "Seconds until the message can be received again (default: the queue's back-off)")
                     @Nullable
                     Long seconds) {
         return call("ReleaseMessage", message.with("delaySeconds", seconds));

@@ -37,6 +37,7 @@ final class MessagePrinter {
         line(out, "bytes", message.number("size"));
         line(out, "source", message.text("sourceQueue"));
         line(out, "reason", message.text("reason"));
+        failure(out, message);
         for (var event : message.rows("history")) {
             line(
                     out,
@@ -60,9 +61,16 @@ final class MessagePrinter {
         line(out, "attempts", message.number("dequeueCount"));
         line(out, "source", message.text("deadLetterSourceQueue"));
         line(out, "reason", message.text("deadLetterReason"));
+        failure(out, message);
         headers(out, message);
         properties(out, message);
         body(out, message.text("msgBody"), message.text("msgBodyEncoding"));
+    }
+
+    private static void failure(PrintWriter out, ResponseRow message) {
+        line(out, "failure", message.text("deadLetterFailure"));
+        line(out, "consumer", message.text("deadLetterConsumer"));
+        line(out, "error", message.text("deadLetterError"));
     }
 
     private static void headers(PrintWriter out, ResponseRow message) {

@@ -10,6 +10,7 @@ import io.quorummq.rest.action.queue.AttributeParams;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -38,8 +39,9 @@ final class QueueAttributeParser {
     static Map<String, String> parse(CommandLine command, List<String> words) {
         var attributes = WORDS.parse(command, words);
         // As in the REST API, the kind of a dead-letter policy follows from its limit.
-        var isByAge = attributes.containsKey("maxTimeToLive");
-        if (isByAge != attributes.containsKey("maxReceiveCount")) {
+        Predicate<String> isSet = name -> !attributes.getOrDefault(name, NONE).equalsIgnoreCase(NONE);
+        var isByAge = isSet.test("maxTimeToLive");
+        if (isByAge != isSet.test("maxReceiveCount")) {
             attributes.putIfAbsent("policy", isByAge ? "1" : "0");
         }
         return attributes;

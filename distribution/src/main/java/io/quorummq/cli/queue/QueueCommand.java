@@ -13,6 +13,7 @@ import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.ListingReport;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.ResponseRow;
+import io.quorummq.rest.action.RetryPolicyMembers;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Parameters;
 public final class QueueCommand extends CmqCommand implements Runnable {
     private static final String ATTRIBUTES =
             "Attributes: retentionSeconds, maxMessages, maxMessageBytes, visibilityTimeout, waitSeconds, rewindSeconds, trace,"
-                    + " orderedGroups, ackTimeoutSeconds, deadLetterPolicy, or their CMQ names; values may have units, as in 7d"
+                    + " orderedGroups, ackTimeoutSeconds, maxReceiveCount, deadLetterPolicy.queue, retryDelayMillis, retryMultiplier,"
+                    + " maxRetryDelayMillis, retryJitter, deadLetterPolicy, or their CMQ names; values may have units, as in 7d"
                     + " or 1MB, and the value none removes an attribute";
 
     private final ConfirmationPrompt consent;
@@ -82,7 +84,7 @@ public final class QueueCommand extends CmqCommand implements Runnable {
             name = "show",
             mixinStandardHelpOptions = true,
             description =
-                    "Show a queue's attributes and counts, where its messages went, and when its next delayed message is due.")
+                    "Show a queue's attributes, counts and retry policy, where its messages went, and when its next delayed message is due.")
     int show(
             @Parameters(paramLabel = "QUEUE", description = "Queue name") String queue,
             @Option(names = "--json", description = "Print a JSON object") boolean json) {
@@ -96,10 +98,14 @@ public final class QueueCommand extends CmqCommand implements Runnable {
             } else {
                 var members = new LinkedHashMap<>(description.members());
                 members.remove("unlimited");
+                var retries = members.remove(RetryPolicyMembers.NAME);
                 AttributePrinter.print(commands.terminal(), out, members, description::isUnlimited);
                 description
                         .nextDelayed()
                         .ifPresent(due -> out.println("next delayed message " + commands.until(due) + ", at " + due));
+                if (retries instanceof Map<?, ?> policy) {
+                    AttributePrinter.printRetryPolicy(out, policy);
+                }
                 balance.ifPresent(found -> printBalance(out, found));
             }
         });

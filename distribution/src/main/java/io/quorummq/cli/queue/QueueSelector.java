@@ -56,7 +56,8 @@ public record QueueSelector(QueueAttribute attribute, long value) {
         try {
             var attributes =
                     client.queueAttributes(queue.text("queueName")).join().members();
-            return value == (attributes.get(attribute.parameter()) instanceof Number set ? set.longValue() : unset);
+            return value
+                    == (attributes.get(attribute.parameter()) instanceof Number set ? attribute.valueOf(set) : unset);
         } catch (CompletionException e) {
             if (CmqErrorResponseException.is(e, CmqError.QUEUE_NOT_FOUND)) {
                 return false; // It was deleted after it was listed.

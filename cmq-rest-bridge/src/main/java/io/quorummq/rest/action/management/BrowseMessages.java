@@ -9,6 +9,7 @@ import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.DeadLetterMembers;
 import io.quorummq.rest.action.MetadataMembers;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
@@ -66,7 +67,7 @@ public final class BrowseMessages implements Action {
                 .put(
                         "history",
                         message.history().stream().map(BrowseMessages::members).toList());
-        message.deadLetter().ifPresent(members::cause);
+        message.deadLetter().ifPresent(letter -> DeadLetterMembers.addFailure(letter, members.cause(letter)::put));
         addMetadata(message, tenant, members);
         return members.map();
     }

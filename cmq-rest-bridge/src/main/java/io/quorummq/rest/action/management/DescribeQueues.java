@@ -13,6 +13,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.ListMerger;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RetryPolicyMembers;
 import io.quorummq.rest.action.Route;
 import java.util.Comparator;
 import java.util.List;
@@ -63,6 +64,8 @@ public final class DescribeQueues implements Action {
                     if (withSize) {
                         inventory.storedBytes(queue.name()).ifPresent(bytes -> members.put("storedBytes", bytes));
                     }
+                    name.flatMap(named -> RetryPolicyMembers.of(queues, named))
+                            .ifPresent(policy -> members.put(RetryPolicyMembers.NAME, policy));
                     configured.ifPresent(names -> members.flag("configured", isAmong(names, queue.definition())));
                     return shard.isPresent() ? members.put("shard", shard.get()) : members;
                 })

@@ -10,6 +10,7 @@ import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import java.time.Duration;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the parameters of the actions that create, extend or end a lease. */
 final class LeaseParams {
@@ -29,9 +30,13 @@ final class LeaseParams {
                 : queue.queue().attributes().visibilityTimeout();
     }
 
-    /** Returns the delay of a release, which has the same limit as the delay of a send. */
-    static Duration delay(CmqQueue queue, RequestParams params) {
-        var seconds = params.longInteger("delaySeconds").orElse(0);
+    /** Returns the delay of a release, which has the same limit as the delay of a send, or null for the queue's back-off. */
+    static @Nullable Duration delay(CmqQueue queue, RequestParams params) {
+        var given = params.longInteger("delaySeconds");
+        if (given.isEmpty()) {
+            return null;
+        }
+        var seconds = given.getAsLong();
         var secondsMax = queue.limits().delay().toSeconds();
         if (seconds < 0 || seconds > secondsMax) {
             throw CmqError.DELAY_OUT_OF_RANGE.because("delaySeconds", seconds, "0 to " + secondsMax);

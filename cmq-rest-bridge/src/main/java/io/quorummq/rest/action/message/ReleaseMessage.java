@@ -10,7 +10,7 @@ import io.quorummq.rest.action.RequestParams;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Ends the lease of a received message, so that it is redelivered immediately or after a delay. */
+/** Ends the lease of a received message, so that it is redelivered after the queue's back-off or a given delay. */
 public final class ReleaseMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {

@@ -2,6 +2,7 @@
 package io.quorummq.rest.action.queue;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.json.Json;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.AttributeRanges;
 import io.quorummq.core.queue.CmqQueue;
@@ -14,8 +15,10 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Parses queue attributes from request parameters, and formats them as response members. */
 public final class AttributeParams {
@@ -27,6 +30,11 @@ public final class AttributeParams {
 
     private static final Set<QueueAttribute> FLAGS =
             Set.of(QueueAttribute.TRACE, QueueAttribute.TRANSACTION, QueueAttribute.ORDERED_GROUPS);
+
+    /** Marks the members of a dead-letter policy as complete, so that none of the current policy is kept. */
+    public static final String WHOLE_POLICY = "wholePolicy";
+
+    private static final Pattern DECIMAL = Pattern.compile("[0-9]{1,6}(\\.[0-9]{1,3})?");
 
     private AttributeParams() {}
 
@@ -57,16 +65,22 @@ public final class AttributeParams {
                 changes = changes.with(attribute, value.getAsLong(), isUnchanged ? AttributeRanges.NATIVE : ranges);
             }
         }
-        var flat = flatPolicy(params);
+        var isNative = ranges == AttributeRanges.NATIVE;
+        var flat = flatPolicy(params, isNative);
         var json = params.text("deadLetterPolicy");
         if (json.isPresent() && !flat.isEmpty()) {
             throw CmqError.DEAD_LETTER_PARAMETERS.because(
                     "deadLetterPolicy", json.get(), "either this parameter or " + flat.keySet() + ", but not both");
         }
-        if (isNone(params, "deadLetterPolicy")) {
+        var kept = current.deadLetterPolicy()
+                .filter(_ -> isNative && params.text(WHOLE_POLICY).isEmpty());
+        var members = DeadLetterParams.merged(flat, kept);
+        if (isNone(params, "deadLetterPolicy") || (!flat.isEmpty() && members.isEmpty())) {
             changes = changes.withoutDeadLetterPolicy();
         } else if (json.isPresent() || !flat.isEmpty()) {
-            var policy = json.map(DeadLetterParams::parse).orElseGet(() -> DeadLetterParams.policy(flat));
+            var policy = json.isPresent()
+                    ? DeadLetterParams.parse(json.get(), ranges)
+                    : DeadLetterParams.policy(members, ranges);
             changes = changes.with(policy, hasSameAge(policy, current) ? AttributeRanges.NATIVE : ranges);
         }
         return changes;
@@ -74,7 +88,20 @@ public final class AttributeParams {
 
     /** A limit is read as 64 bits, so that the error for a huge value gives its range. */
     private static OptionalLong valueOf(RequestParams params, QueueAttribute attribute) {
-        if (attribute.isLimit()) {
+        if (attribute.isDecimal()) {
+            var text = params.text(attribute.parameter());
+            if (text.isPresent() && !DECIMAL.matcher(text.get()).matches()) {
+                throw CmqError.OUT_OF_RANGE.because(
+                        attribute.parameter(),
+                        text.get(),
+                        "a number with up to three decimal places, such as 0.25 or 2");
+            }
+            return text.stream()
+                    .map(Double::valueOf)
+                    .mapToLong(attribute::valueOf)
+                    .findFirst();
+        }
+        if (attribute.isLimit() || attribute.isBackOff()) {
             return params.longInteger(attribute.parameter());
         }
         var value =
@@ -83,9 +110,7 @@ public final class AttributeParams {
     }
 
     private static boolean hasSameAge(DeadLetterPolicy policy, QueueAttributes current) {
-        return policy instanceof DeadLetterPolicy.ByAge wanted
-                && current.deadLetterPolicy().orElse(null) instanceof DeadLetterPolicy.ByAge present
-                && wanted.maxTimeToLive().equals(present.maxTimeToLive());
+        return policy.maxAge().equals(current.deadLetterPolicy().flatMap(DeadLetterPolicy::maxAge));
     }
 
     /** Returns the attributes and timestamps of a queue, including its dead-letter policy. */
@@ -96,7 +121,7 @@ public final class AttributeParams {
         members.put("queueId", queue.id());
         for (var attribute : QueueAttribute.values()) {
             if (!attribute.isOptional() || queue.attributes().optional().containsKey(attribute)) {
-                members.put(attribute.parameter(), attribute.of(queue.attributes()));
+                members.put(attribute.parameter(), attribute.shown(attribute.of(queue.attributes())));
             }
         }
         // CMQ has no such member, but the published SDKs ignore unknown ones.
@@ -108,13 +133,12 @@ public final class AttributeParams {
                         .toList());
         members.put("createTime", queue.created().getEpochSecond());
         members.put("lastModifyTime", queue.modified().getEpochSecond());
-        var policy = queue.attributes().deadLetterPolicy();
-        if (policy.isPresent()) {
-            var target = cmqQueue.deadLetterQueueId().orElseThrow();
-            members.put("deadLetterPolicy", DeadLetterParams.toJson(policy.get(), target));
-            // CMQ has no such member. Its policy is set with the queue's name but reported only with the ID.
-            members.put("deadLetterTarget", policy.get().target().value());
-        }
+        queue.attributes().deadLetterPolicy().map(DeadLetterParams::members).ifPresent(policy -> {
+            cmqQueue.deadLetterQueueId().ifPresent(id -> policy.put(DeadLetterParams.QUEUE, id));
+            members.put("deadLetterPolicy", Json.text(policy));
+        });
+        // CMQ has no such member. Its policy is set with the queue's name but reported only with the ID.
+        queue.attributes().deadLetterQueue().ifPresent(target -> members.put("deadLetterTarget", target.value()));
         return members;
     }
 
@@ -122,11 +146,19 @@ public final class AttributeParams {
         return params.text(name).filter(NONE::equalsIgnoreCase).isPresent();
     }
 
-    private static Map<String, Object> flatPolicy(RequestParams params) {
-        var members = new HashMap<String, Object>();
-        params.text("deadLetterQueueName").ifPresent(name -> members.put(DeadLetterParams.QUEUE, name));
+    /** Returns the given members, with an empty value for one that is to be removed. */
+    private static Map<String, Optional<?>> flatPolicy(RequestParams params, boolean mayRemove) {
+        var members = new HashMap<String, Optional<?>>();
+        var queue = "deadLetterQueueName";
+        params.text(queue)
+                .ifPresent(name -> members.put(
+                        DeadLetterParams.QUEUE, Optional.of(name).filter(_ -> !mayRemove || !isNone(params, queue))));
         for (var number : DeadLetterParams.NUMBERS) {
-            params.integer(number).ifPresent(value -> members.put(number, (long) value));
+            if (mayRemove && isNone(params, number)) {
+                members.put(number, Optional.empty());
+            } else {
+                params.integer(number).ifPresent(value -> members.put(number, Optional.of((long) value)));
+            }
         }
         return members;
     }

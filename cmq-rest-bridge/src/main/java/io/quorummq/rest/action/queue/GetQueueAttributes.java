@@ -9,6 +9,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.DeadLetterMembers;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RetryPolicyMembers;
 import io.quorummq.rest.action.Route;
 import java.time.Instant;
 import java.util.List;
@@ -54,6 +55,10 @@ public final class GetQueueAttributes implements Action {
         }
         queue.qualified().ifPresent(found -> members.put("address", found.relativeAddress()));
         queues.visibleShard().ifPresent(shard -> members.put("shard", shard));
+        if (queues.isNativeRequest()) {
+            RetryPolicyMembers.of(queues, queue.queue().name().value())
+                    .ifPresent(policy -> members.put(RetryPolicyMembers.NAME, policy));
+        }
         members.put("createUin", 0);
         members.put("tags", List.of());
         return CompletableFuture.completedStage(Reply.of(members));

@@ -15,7 +15,7 @@ public final class SetQueueAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var current = queues.getExact(params.queueName("queueName"));
-        return current.set(AttributeParams.changes(params, current.queue().attributes()))
+        return current.setFrom(attributes -> AttributeParams.changes(params, attributes))
                 .thenApply(queue -> Reply.of(AttributeParams.members(queue)));
     }
 

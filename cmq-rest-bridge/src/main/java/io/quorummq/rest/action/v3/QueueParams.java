@@ -3,10 +3,10 @@ package io.quorummq.rest.action.v3;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.AttributeChanges;
-import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.queue.AttributeParams;
+import io.quorummq.rest.action.queue.DeadLetterParams;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -33,7 +33,10 @@ final class QueueParams {
 
     private static RequestParams withWholePolicy(RequestParams params, QueueAttributes current) {
         var merged = new HashMap<String, String>();
-        current.deadLetterPolicy().map(QueueParams::members).ifPresent(merged::putAll);
+        current.deadLetterPolicy()
+                .map(DeadLetterParams::members)
+                .orElse(Map.of())
+                .forEach((name, value) -> merged.put(name.equals("deadLetterQueue") ? QUEUE : name, value.toString()));
         params.all().forEach((name, value) -> {
             if (!value.isEmpty()) {
                 merged.put(name, value);
@@ -52,15 +55,6 @@ final class QueueParams {
                     unused, params.required(unused), "only together with Policy=" + (isByCount ? 1 : 0));
         }
         return whole;
-    }
-
-    private static Map<String, String> members(DeadLetterPolicy policy) {
-        var queue = policy.target().value();
-        if (policy instanceof DeadLetterPolicy.ByReceiveCount count) {
-            return Map.of(QUEUE, queue, POLICY, "0", COUNT, Integer.toString(count.maxReceiveCount()));
-        }
-        var age = ((DeadLetterPolicy.ByAge) policy).maxTimeToLive();
-        return Map.of(QUEUE, queue, POLICY, "1", AGE, Long.toString(age.toSeconds()));
     }
 
     private static void require(RequestParams params, String name) {

@@ -12,6 +12,7 @@ import io.quorummq.core.topic.TopicName;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.queue.DeadLetterParams;
 import io.quorummq.rest.action.queue.GetQueueAttributes;
 import io.quorummq.rest.action.subscription.GetSubscriptionAttributes;
 import io.quorummq.rest.action.topic.GetTopicAttributes;
@@ -68,7 +69,10 @@ record V3ModelMapper(V3ApiVersion version, CmqQueueService queues, Caller caller
                         "MaxQueryCount",
                         QueueAttribute.MAX_QUERY_COUNT.of(attributes)));
         model.put(SOURCES, List.of());
-        attributes.deadLetterPolicy().ifPresent(policy -> model.put(POLICY, policy(policy)));
+        attributes
+                .deadLetterPolicy()
+                .filter(DeadLetterPolicy::isComplete)
+                .ifPresent(policy -> model.put(POLICY, policy(policy)));
         return model;
     }
 
@@ -121,15 +125,10 @@ record V3ModelMapper(V3ApiVersion version, CmqQueueService queues, Caller caller
 
     private Map<String, Object> policy(DeadLetterPolicy policy) {
         var model = new LinkedHashMap<String, Object>();
-        model.put(TARGET_ID, local().idOf(policy.target()));
-        model.put(TARGET_NAME, policy.target().value());
-        if (policy instanceof DeadLetterPolicy.ByReceiveCount count) {
-            model.put("Policy", 0);
-            model.put("MaxReceiveCount", count.maxReceiveCount());
-        } else if (policy instanceof DeadLetterPolicy.ByAge age) {
-            model.put("Policy", 1);
-            model.put("MaxTimeToLive", age.maxTimeToLive().toSeconds());
-        }
+        var target = policy.target().orElseThrow();
+        model.put(TARGET_ID, local().idOf(target));
+        model.put(TARGET_NAME, target.value());
+        model.putAll(pick(DeadLetterParams.members(policy), "policy maxReceiveCount maxTimeToLive"));
         return model;
     }
 

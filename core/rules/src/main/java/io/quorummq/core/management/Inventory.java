@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.management;
 
+import io.quorummq.core.QueueRetryPolicy;
 import io.quorummq.core.message.MessageId;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,11 @@ public interface Inventory {
      * because it takes time proportional to the queue's leased and delayed messages in memory.
      */
     default Optional<Long> storedBytes(String queue) {
+        return Optional.empty();
+    }
+
+    /** Returns the retry policy that is in effect for a queue of any kind. */
+    default Optional<QueueRetryPolicy> retryPolicy(String queue) {
         return Optional.empty();
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.management;
 
+import io.quorummq.core.QueueRetryPolicy;
 import io.quorummq.core.message.NameRules;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,11 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
     @Override
     public Optional<Long> storedBytes(String queue) {
         return all.storedBytes(queue);
+    }
+
+    @Override
+    public Optional<QueueRetryPolicy> retryPolicy(String queue) {
+        return all.retryPolicy(queue);
     }
 
     @Override

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.management;
 
+import io.quorummq.core.QueueRetryPolicy;
 import io.quorummq.core.management.Inventory.ConnectionSummary;
 import io.quorummq.core.management.Inventory.ConsumerSummary;
 import io.quorummq.core.management.Inventory.QueueSummary;
@@ -54,6 +55,11 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
     @Override
     public Optional<Long> storedBytes(String queue) {
         return byAddress.storedBytes(tenant.addressOf(queue)).or(() -> byAddress.storedBytes(queue));
+    }
+
+    @Override
+    public Optional<QueueRetryPolicy> retryPolicy(String queue) {
+        return byAddress.retryPolicy(tenant.addressOf(queue)).or(() -> byAddress.retryPolicy(queue));
     }
 
     @Override

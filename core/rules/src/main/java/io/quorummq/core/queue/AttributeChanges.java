@@ -46,7 +46,9 @@ public final class AttributeChanges {
                 throw CmqError.REWIND_OVER_RETENTION.because(attribute.parameter(), value);
             }
             throw CmqError.OUT_OF_RANGE.because(
-                    attribute.parameter(), value, allowed(attribute, ranges.min(attribute), ranges.max(attribute)));
+                    attribute.parameter(),
+                    attribute.shown(value),
+                    allowed(attribute, ranges.min(attribute), ranges.max(attribute)));
         }
         var more = new EnumMap<QueueAttribute, Long>(QueueAttribute.class);
         more.putAll(values);
@@ -66,15 +68,15 @@ public final class AttributeChanges {
 
     /** Returns these changes plus a dead-letter policy, or fails with 4000/10720 if its limit is outside its range. */
     public AttributeChanges with(DeadLetterPolicy policy, AttributeRanges ranges) {
-        if (policy instanceof DeadLetterPolicy.ByReceiveCount count
-                && (count.maxReceiveCount() < 1 || count.maxReceiveCount() > MAX_RECEIVE_COUNT)) {
-            throw CmqError.DEAD_LETTER_PARAMETERS.because(
-                    "maxReceiveCount", count.maxReceiveCount(), "1 to " + MAX_RECEIVE_COUNT);
+        var count = policy.maxReceiveCount().orElse(1);
+        if (count < 1 || count > MAX_RECEIVE_COUNT) {
+            throw CmqError.DEAD_LETTER_PARAMETERS.because("maxReceiveCount", count, "1 to " + MAX_RECEIVE_COUNT);
         }
-        if (policy instanceof DeadLetterPolicy.ByAge age && !ranges.allows(age)) {
+        var age = policy.maxAge().orElse(null);
+        if (age != null && !ranges.allows(age)) {
             throw CmqError.DEAD_LETTER_PARAMETERS.because(
                     "maxTimeToLive",
-                    age.maxTimeToLive().toSeconds(),
+                    age.toSeconds(),
                     ranges.deadLetterSecondsMin() + " to " + ranges.deadLetterSecondsMax());
         }
         return new AttributeChanges(values, policy, false);
@@ -114,7 +116,8 @@ public final class AttributeChanges {
     }
 
     private static String allowed(QueueAttribute attribute, long min, long max) {
-        return min + " to " + max + (attribute.isLimit() ? ", or none" : "");
+        return attribute.shown(min) + " to " + attribute.shown(max)
+                + (attribute.isLimit() || attribute.isBackOff() ? ", or none" : "");
     }
 
     /** Returns whether the changes set a dead-letter policy. */
@@ -148,11 +151,19 @@ public final class AttributeChanges {
             throw CmqError.REWIND_OVER_RETENTION.because(
                     QueueAttribute.REWIND.parameter(), QueueAttribute.REWIND.of(after), "0 to " + rewindMax);
         }
-        if (after.deadLetterPolicy().orElse(null) instanceof DeadLetterPolicy.ByAge age
-                && age.maxTimeToLive().compareTo(after.retention()) >= 0) {
+        var firstDelay = QueueAttribute.RETRY_DELAY;
+        var maxDelay = QueueAttribute.MAX_RETRY_DELAY;
+        if (after.optional().containsKey(firstDelay) && firstDelay.of(after) > maxDelay.of(after)) {
+            throw CmqError.OUT_OF_RANGE.because(
+                    firstDelay.parameter(),
+                    firstDelay.of(after),
+                    "at most " + maxDelay.parameter() + "=" + maxDelay.of(after));
+        }
+        var age = after.deadLetterPolicy().flatMap(DeadLetterPolicy::maxAge).orElse(null);
+        if (age != null && age.compareTo(after.retention()) >= 0) {
             throw CmqError.DEAD_LETTER_PARAMETERS.because(
                     "maxTimeToLive",
-                    age.maxTimeToLive().toSeconds(),
+                    age.toSeconds(),
                     "less than msgRetentionSeconds=" + after.retention().toSeconds());
         }
         return after;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
+import java.time.Duration;
+
 /** The values that a caller may give to queue attributes. The two sets of ranges differ only where CMQ's are arbitrary. */
 public enum AttributeRanges {
     /** The ranges that CMQ documents, which its SDKs and their users rely on. */
@@ -32,8 +34,8 @@ public enum AttributeRanges {
     }
 
     /** Returns whether a dead-letter policy may have this age. */
-    public boolean allows(DeadLetterPolicy.ByAge policy) {
-        var seconds = policy.maxTimeToLive().toSeconds();
+    public boolean allows(Duration deadLetterAge) {
+        var seconds = deadLetterAge.toSeconds();
         return seconds >= deadLetterSecondsMin() && seconds <= deadLetterSecondsMax();
     }
 }

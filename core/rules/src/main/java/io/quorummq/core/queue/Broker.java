@@ -89,8 +89,8 @@ public interface Broker {
     default Stream<QueueRecord> deadLetterSourcesOf(QueueName target) {
         return queuesOf(target.tenant())
                 .filter(queue -> queue.attributes()
-                        .deadLetterPolicy()
-                        .filter(policy -> policy.target().equals(target))
+                        .deadLetterQueue()
+                        .filter(target::equals)
                         .isPresent());
     }
 

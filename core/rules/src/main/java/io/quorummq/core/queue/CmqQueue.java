@@ -297,12 +297,12 @@ public final class CmqQueue {
 
     /** Returns the ID that CMQ responses report for this queue's dead-letter queue. */
     public Optional<String> deadLetterQueueId() {
-        return queue.attributes().deadLetterPolicy().map(policy -> queues.idOf(policy.target()));
+        return queue.attributes().deadLetterQueue().map(queues::idOf);
     }
 
     private CompletionStage<CmqQueue> update(QueueRecord now, QueueAttributes after) {
         // The response has the ID of the dead-letter queue, which cannot be requested from another shard afterwards.
-        after.deadLetterPolicy().ifPresent(policy -> queues.remote().idsOf(List.of(policy.target())));
+        after.deadLetterQueue().ifPresent(target -> queues.remote().idsOf(List.of(target)));
         return broker.update(now, after).thenApply(updated -> new CmqQueue(broker, updated, queues));
     }
 }

@@ -136,7 +136,7 @@ public final class CmqQueueService {
         return new CmqQueueService(active, limits, directory, changes, account, tenant, remote, false);
     }
 
-    boolean isNativeRequest() {
+    public boolean isNativeRequest() {
         return !isCmqRequest;
     }
 
@@ -586,12 +586,12 @@ public final class CmqQueueService {
      */
     QueueAttributes withTarget(Broker broker, QueueName source, QueueAttributes attributes) {
         attributes
-                .deadLetterPolicy()
-                .ifPresent(policy ->
-                        requireAllowed(policy.target(), CmqError.DEAD_LETTER_QUEUE_NOT_FOUND, "deadLetterQueue"));
+                .deadLetterQueue()
+                .ifPresent(target -> requireAllowed(target, CmqError.DEAD_LETTER_QUEUE_NOT_FOUND, "deadLetterQueue"));
         var references = new QueueReferences(broker, this);
-        var checked = DeadLetterRules.checked(source, attributes, names(broker), references, remote, limits);
-        checked.deadLetterPolicy().ifPresent(policy -> require(broker, Permission.SEND, policy.target()));
+        var sourcesMax = isNativeRequest() ? Integer.MAX_VALUE : limits.deadLetterSources();
+        var checked = DeadLetterRules.checked(source, attributes, names(broker), references, remote, sourcesMax);
+        checked.deadLetterQueue().ifPresent(target -> require(broker, Permission.SEND, target));
         return checked;
     }
 

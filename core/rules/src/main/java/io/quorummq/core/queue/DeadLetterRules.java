@@ -2,7 +2,6 @@
 package io.quorummq.core.queue;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.Limits;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.remote.QueueInfo;
 import io.quorummq.core.remote.RemoteQueues;
@@ -10,7 +9,7 @@ import java.util.Set;
 
 /**
  * Validates a queue's dead-letter policy. The dead-letter queue must exist, dead-letter queues cannot be chained, and
- * each has a limited number of source queues.
+ * the CMQ API limits the number of source queues.
  */
 final class DeadLetterRules {
     private DeadLetterRules() {}
@@ -22,13 +21,13 @@ final class DeadLetterRules {
             QueueNameResolver names,
             QueueReferences references,
             RemoteQueues remote,
-            Limits limits) {
+            int sourcesMax) {
         var policy = attributes.deadLetterPolicy();
-        if (policy.isEmpty()) {
+        if (policy.isEmpty() || policy.get().target().isEmpty()) {
             return attributes;
         }
         var broker = names.broker();
-        var name = policy.get().target().withTenant(source.tenant());
+        var name = policy.get().target().get().withTenant(source.tenant());
         QueueReferences.requireTarget(broker, name, "deadLetterQueue");
         var found = names.find(name).map(QueueReferences::infoOf).or(() -> remote.find(name));
         if (found.map(QueueInfo::name).orElse(name).equals(source)
@@ -48,9 +47,9 @@ final class DeadLetterRules {
         var others = policies.stream()
                 .filter(other -> !other.referrer().equals(source.value()))
                 .count();
-        if (others >= limits.deadLetterSources()) {
+        if (others >= sourcesMax) {
             throw CmqError.DEAD_LETTER_TOO_MANY_SOURCES.because(
-                    "deadLetterQueue", name, "at most " + limits.deadLetterSources() + " sources");
+                    "deadLetterQueue", name, "at most " + sourcesMax + " sources");
         }
         return attributes.withDeadLetterPolicy(policy.get().withTarget(target.name()));
     }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations with which a receiver changes its leases on one queue. Each stage completes when the change is durable.
@@ -17,10 +18,10 @@ public interface LeaseControl {
     CompletionStage<Extension> extend(List<ReceiptHandle> handles, Duration timeout);
 
     /**
-     * Ends the leases and makes their messages visible after the delay. The receive still counts, so a message that has
+     * Ends the leases and makes their messages visible after the delay, or after the queue's back-off if that is null. The receive still counts, so a message that has
      * used up its attempts is dead-lettered. Completes with the invalid handles.
      */
-    CompletionStage<List<ReceiptHandle>> release(List<ReceiptHandle> handles, Duration delay);
+    CompletionStage<List<ReceiptHandle>> release(List<ReceiptHandle> handles, @Nullable Duration delay);
 
     /**
      * Moves the message to the queue's dead-letter queue, and completes with whether the handle was valid. Fails with

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
+import java.math.BigDecimal;
+
 /**
  * The numeric attributes of a queue, each with its CMQ name, its CMQ range and its mapping to {@link QueueAttributes}.
  */
@@ -27,7 +29,14 @@ public enum QueueAttribute {
     /** Delivers the messages of each group one at a time, in order, if the value is 1. */
     ORDERED_GROUPS("orderedGroups", 0, 1, 0),
     /** How long a consumer may leave its oldest message unacknowledged before it is disconnected; 0 for no limit. */
-    ACK_TIMEOUT("ackTimeoutSeconds", 0, 604_800, 0);
+    ACK_TIMEOUT("ackTimeoutSeconds", 0, 604_800, 0),
+    // These form the back-off, and come from the address settings unless they are set.
+    RETRY_DELAY("retryDelayMillis", 0, 604_800_000, QueueAttributes.NO_LIMIT),
+    RETRY_MULTIPLIER("retryMultiplier", 1000, 100_000, QueueAttributes.NO_LIMIT),
+    MAX_RETRY_DELAY("maxRetryDelayMillis", 0, 604_800_000, QueueAttributes.NO_LIMIT),
+    RETRY_JITTER("retryJitter", 0, 1000, QueueAttributes.NO_LIMIT);
+
+    private static final int DECIMAL_PLACES = 3;
 
     private static final long ALWAYS_SET = -1;
 
@@ -86,7 +95,30 @@ public enum QueueAttribute {
 
     /** Returns whether the attribute is a limit, which does not apply until it is set. */
     public boolean isLimit() {
-        return unset() == QueueAttributes.NO_LIMIT;
+        return unset() == QueueAttributes.NO_LIMIT && !isBackOff();
+    }
+
+    public boolean isBackOff() {
+        return compareTo(RETRY_DELAY) >= 0;
+    }
+
+    /** Returns whether users see the attribute as a decimal number. Its value and its range then count thousandths. */
+    public boolean isDecimal() {
+        return this == RETRY_MULTIPLIER || this == RETRY_JITTER;
+    }
+
+    /** Returns a value as users see it. */
+    public Number shown(long value) {
+        if (!isDecimal()) {
+            return value;
+        }
+        var number = BigDecimal.valueOf(value, DECIMAL_PLACES).stripTrailingZeros();
+        return number.scale() > 0 ? (Number) number.doubleValue() : (Number) number.longValue();
+    }
+
+    /** Reverses {@link #shown}. */
+    public long valueOf(Number shown) {
+        return isDecimal() ? Math.round(shown.doubleValue() * Math.pow(10, DECIMAL_PLACES)) : shown.longValue();
     }
 
     /** Returns whether the attribute applies to the queue. A limit that has not been set does not apply. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.queue;
 
 import io.quorummq.core.Limits;
+import io.quorummq.core.message.QueueName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,21 +75,22 @@ public record QueueAttributes(
 
     /** Returns the age at which a message is deleted, or zero if there is none or a policy dead-letters it before. */
     public Duration deletionAge() {
-        var isDeadLettered = deadLetterPolicy
-                .filter(DeadLetterPolicy.ByAge.class::isInstance)
-                .isPresent();
+        var isDeadLettered = deadLetterPolicy.flatMap(DeadLetterPolicy::maxAge).isPresent();
         return isDeadLettered || !QueueAttribute.RETENTION.isEnforced(this) ? Duration.ZERO : retention;
     }
 
     /** Returns the age at which a message is deleted or dead-lettered, or an empty result if there is no age limit. */
     public Optional<Duration> maxAge() {
-        var byAge = deadLetterPolicy
-                .filter(DeadLetterPolicy.ByAge.class::isInstance)
-                .map(policy -> ((DeadLetterPolicy.ByAge) policy).maxTimeToLive());
+        var byAge = deadLetterPolicy.flatMap(DeadLetterPolicy::maxAge);
         if (!QueueAttribute.RETENTION.isEnforced(this)) {
             return byAge;
         }
         return Optional.of(byAge.filter(age -> age.compareTo(retention) < 0).orElse(retention));
+    }
+
+    /** Returns the queue that the dead-letter policy names. */
+    public Optional<QueueName> deadLetterQueue() {
+        return deadLetterPolicy.flatMap(DeadLetterPolicy::target);
     }
 
     /** Returns a copy in which one attribute has the given value, in CMQ's unit. */

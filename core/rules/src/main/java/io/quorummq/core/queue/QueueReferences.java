@@ -46,7 +46,7 @@ public final class QueueReferences {
 
     static QueueInfo infoOf(QueueRecord queue) {
         return new QueueInfo(
-                queue.name(), queue.id(), queue.attributes().deadLetterPolicy().isPresent());
+                queue.name(), queue.id(), queue.attributes().deadLetterQueue().isPresent());
     }
 
     /** Returns this shard's references to the queues, whether or not the caller may see them. */

@@ -8,12 +8,11 @@ package io.quorummq.core.visibility;
  *
  * @param recordId the ID of the journal record that holds this lease
  * @param paged whether the message was paged when it was received
- * @param handle the receipt handle, or {@link #NO_HANDLE} for a redelivery delay, which has no owner
+ * @param handle the receipt handle, or a negative number, normally {@link #NO_HANDLE}, for a redelivery delay
  * @param visibleAt when the message becomes visible again
  * @param receiveCount how often the message has been received
  * @param firstReceived when the message was first received
- * @param limitsAttempts whether {@code max-delivery-attempts} applies when this lease ends. It is not stored, so a lease
- *     that a restart or failover has interrupted is never the last attempt for that setting.
+ * @param limitsAttempts whether {@code max-delivery-attempts} applies when this lease ends
  */
 public record Lease(
         long recordId,
@@ -43,6 +42,11 @@ public record Lease(
     public Lease with(long newHandle, long newVisibleAt) {
         return new Lease(
                 recordId, messageId, paged, newHandle, newVisibleAt, receiveCount, firstReceived, limitsAttempts);
+    }
+
+    /** Returns this lease as feature level 6 can store it. */
+    public Lease withoutLimit() {
+        return new Lease(recordId, messageId, paged, handle, visibleAt, receiveCount, firstReceived);
     }
 
     /** Returns whether the message is hidden at the given time. */

@@ -66,15 +66,15 @@ final class AttributeChangesTest {
     void deadLetterValuesAreRangeCheckedAndAgeStaysBelowRetention() {
         assertRejected(
                 CmqError.DEAD_LETTER_PARAMETERS,
-                () -> AttributeChanges.none().with(new DeadLetterPolicy.ByReceiveCount(TARGET, 0)));
+                () -> AttributeChanges.none().with(DeadLetterPolicy.byReceiveCount(TARGET, 0)));
         assertRejected(
                 CmqError.DEAD_LETTER_PARAMETERS,
-                () -> AttributeChanges.none().with(new DeadLetterPolicy.ByReceiveCount(TARGET, 1001)));
+                () -> AttributeChanges.none().with(DeadLetterPolicy.byReceiveCount(TARGET, 1001)));
         assertRejected(
                 CmqError.DEAD_LETTER_PARAMETERS,
-                () -> AttributeChanges.none().with(new DeadLetterPolicy.ByAge(TARGET, Duration.ofSeconds(43_201))));
+                () -> AttributeChanges.none().with(DeadLetterPolicy.byAge(TARGET, Duration.ofSeconds(43_201))));
         var byAge = AttributeChanges.none()
-                .with(new DeadLetterPolicy.ByAge(TARGET, Duration.ofMinutes(5)))
+                .with(DeadLetterPolicy.byAge(TARGET, Duration.ofMinutes(5)))
                 .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT);
         assertRejected(
                 CmqError.DEAD_LETTER_PARAMETERS,

@@ -290,7 +290,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                         sendPolicy,
                         remote(),
                         context.part(ResourceLimitEngine.class),
-                        context.budget()));
+                        context.budget(),
+                        context.clock()));
     }
 
     /** Makes the engine run the node's plugins. Must be called before the engine starts. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.connection.flow.ConnectionDrain;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.extension.DeferredQueues;
 import io.quorummq.core.artemis.extension.QueueDependents;
@@ -131,7 +132,10 @@ final class EngineServer extends TenantSessionServer
     private final DeclaredQueueReconciler declared = new DeclaredQueueReconciler(this);
     private final AbandonedTemporaryAddresses abandonedAddresses = new AbandonedTemporaryAddresses(this);
     private final DeliveryAttemptTracker attempts = new DeliveryAttemptTracker(
-            () -> !isStarted(), LinkFailurePolicy::firstDeliveryFailed, this::showsFlag, this::usesCoreApi);
+            transport -> !isStarted() || ConnectionDrain.hasStarted(transport),
+            LinkFailurePolicy::failureOf,
+            this::showsFlag,
+            this::usesCoreApi);
     private Map<Byte, Consumer<RecordInfo>> recordReaders = Map.of();
     private volatile MessageHookDispatcher hooks = new MessageHookDispatcher(List.of());
 
@@ -151,7 +155,7 @@ final class EngineServer extends TenantSessionServer
         this.storage = storage;
         this.security = security;
         this.context = context;
-        this.deadLetters = new DeadLetters(this, security.owners(), context.clock());
+        this.deadLetters = new DeadLetters(this, security.owners(), context.clock(), context.level());
         this.router = new MessageRouter(
                 this, new UnstoredMessages(this, deadLetters::storeUndeliverable, context.drops()::record));
         this.repeatedSends =

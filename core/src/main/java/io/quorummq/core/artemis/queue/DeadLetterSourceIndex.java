@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.message.QueueName;
-import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueRecord;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +16,7 @@ final class DeadLetterSourceIndex {
 
     synchronized void put(long queueId, QueueRecord record) {
         remove(queueId);
-        record.attributes().deadLetterPolicy().map(DeadLetterPolicy::target).ifPresent(target -> {
+        record.attributes().deadLetterQueue().ifPresent(target -> {
             targets.put(queueId, target);
             sources.computeIfAbsent(target, first -> new HashSet<>()).add(queueId);
         });

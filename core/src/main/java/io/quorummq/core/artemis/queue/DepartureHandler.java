@@ -2,18 +2,23 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.message.DuplicateRejections;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.message.convert.FailureReport;
 import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetterTargets.Target;
 import io.quorummq.core.artemis.queue.deadletter.DeadLetters;
+import io.quorummq.core.artemis.queue.deadletter.DeadLetters.Cause;
 import io.quorummq.core.artemis.queue.deadletter.PendingMove;
 import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.queue.routing.UnstoredMessages;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
+import io.quorummq.core.message.DeliveryFailure;
+import io.quorummq.core.message.DeliveryFailure.Kind;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.visibility.Lease;
@@ -38,7 +43,6 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
-import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,6 +115,10 @@ final class DepartureHandler {
             defer(() -> cancel(ref, ignoreDelay));
             return false;
         }
+        var report = FailureReport.take(ref);
+        var mayHaveFailed = DeliveryAttemptTracker.takeUnreported(ref) && !ignoreDelay;
+        var retries = queue.retries();
+        retries.onSettled();
         queue.seen().released(ref);
         if (queue.isInternalQueue()) {
             return true;
@@ -118,40 +126,29 @@ final class DepartureHandler {
         if (queue.deleteIfCleared(ref, true)) {
             return false;
         }
+        var failure = retries.failureOf(ref, report);
         if (queue instanceof TraceableQueue traced) {
-            traced.trace().returned(ref, "by its consumer");
+            traced.trace()
+                    .returned(
+                            ref,
+                            "by its consumer"
+                                    + failure.map(known -> ": " + known.describe())
+                                            .orElse(""));
         }
-        var settings = settings();
-        if (deadLetters.moveDelivered(queue, ref, targetIfExhausted(ref, settings), DeadLetters.exhausted(ref))) {
+        var failures = ref.getDeliveryCount();
+        if (failure.isEmpty()) {
+            return !mayHaveFailed
+                    || queue.isNonDestructive()
+                    || queue.scheduleRedelivery(ref, retries.backOffMillis(failures));
+        }
+        var target =
+                retries.policy().isExhaustedBy(failures) ? deadLetters.targets().of(queue) : Optional.<Target>empty();
+        if (deadLetters.moveDelivered(queue, ref, target, Cause.exhausted(ref, failure))) {
             return false;
         }
-        var isImmediate = DeliveryAttemptTracker.wasOnlyPrefetched(ref) || ignoreDelay || queue.isNonDestructive();
-        return queue.scheduleRedelivery(ref, isImmediate ? 0 : backOffMillis(ref, settings));
-    }
-
-    private AddressSettings settings() {
-        return server.getAddressSettingsRepository().getMatch(queue.getAddress().toString());
-    }
-
-    /** The queue's policy applies if it counts receives, and otherwise {@code max-delivery-attempts}. */
-    private Optional<Target> targetIfExhausted(MessageReference ref, AddressSettings settings) {
-        if (rules.countsReceives()) {
-            return rules.deadLetterByCount(ref).map(Target::queue);
-        }
-        var attempts = settings.getMaxDeliveryAttempts();
-        return attempts > 0 && ref.getDeliveryCount() >= attempts
-                ? deadLetters.targets().configured(queue)
-                : Optional.empty();
-    }
-
-    private long backOffMillis(MessageReference ref, AddressSettings settings) {
-        var exponent = Math.max(0, ref.getDeliveryCount() - 1);
-        var delay = (double) settings.getRedeliveryDelay() * Math.pow(settings.getRedeliveryMultiplier(), exponent);
-        var spread = settings.getRedeliveryCollisionAvoidanceFactor();
-        if (spread > 0) {
-            delay *= 1 + context.random().nextDouble(-spread, spread);
-        }
-        return (long) Math.min(delay, (double) settings.getMaxRedeliveryDelay());
+        var pause = retries.beginRetry(failures);
+        var isImmediate = queue.isNonDestructive() || (report != null && report.isResent());
+        return queue.scheduleRedelivery(ref, isImmediate ? 0 : pause);
     }
 
     /** Dead-letters a message that its consumer rejects, and returns whether it has left. Artemis might discard it. */
@@ -168,12 +165,19 @@ final class DepartureHandler {
             cancel(ref, true);
             return false;
         }
-        var reason = HeldAcknowledgement.takeUnread(ref) ? HeldAcknowledgement.UNREAD : "rejected by a consumer";
+        var report = FailureReport.of(ref);
+        if (report != null && report.kind() != Kind.REJECTED) {
+            cancel(ref, false); // An OpenWire client has no other way to return a message.
+            return false;
+        }
+        var cause = HeldAcknowledgement.takeUnread(ref)
+                ? new Cause(HeldAcknowledgement.UNREAD)
+                : new Cause("rejected by a consumer", Optional.of(QueueRetries.describe(ref, report, Kind.REJECTED)));
         var targets = deadLetters.targets();
         for (var target : Stream.of(targets.of(queue), targets.configured(queue))
                 .distinct()
                 .toList()) {
-            if (deadLetters.moveDelivered(queue, ref, target, reason)) {
+            if (deadLetters.moveDelivered(queue, ref, target, cause)) {
                 return true;
             }
         }
@@ -182,14 +186,15 @@ final class DepartureHandler {
     }
 
     /** Dead-letters a leased message at the request of its receiver, or fails and leaves it to the caller. */
-    void rejectLeased(MessageReference ref, String reason) throws Exception {
+    void rejectLeased(MessageReference ref, String reason, String consumer) throws Exception {
+        var cause = new Cause(reason, Optional.of(new DeliveryFailure(Kind.REJECTED, consumer, "")));
         var target = deadLetters
                 .targets()
                 .of(queue)
                 .orElseThrow(() -> CmqError.NO_DEAD_LETTER_QUEUE.because(
                         "queueName", queue.getName(), "a queue with a dead-letter policy or a dead-letter-address"));
         try {
-            if (queue.deleteIfCleared(ref, false) || deadLetters.move(queue, ref, target, reason, false)) {
+            if (queue.deleteIfCleared(ref, false) || deadLetters.move(queue, ref, target, cause, false)) {
                 return;
             }
         } catch (ActiveMQException e) {
@@ -209,10 +214,12 @@ final class DepartureHandler {
      */
     boolean evict(MessageReference ref) throws Exception {
         var isTooOld = rules.isTooOld(ref, context.now());
-        var target = isTooOld ? rules.deadLetterByAge().map(Target::queue) : targetAfterLease(ref);
+        var target = isTooOld
+                ? rules.deadLetterByAge().map(Target::queue)
+                : isExhaustedAfterLease(ref) ? deadLetters.targets().of(queue) : Optional.<Target>empty();
         if (target.isPresent()) {
-            var reason = isTooOld ? "too old" : DeadLetters.exhausted(ref);
-            return deadLetters.move(queue, ref, target.get(), reason, false);
+            var cause = isTooOld ? new Cause("too old") : Cause.exhausted(ref, failureOfLease(ref));
+            return deadLetters.move(queue, ref, target.get(), cause, false);
         }
         if (isTooOld) {
             RemovalReasons.state(ref, MessageEnd.RETENTION);
@@ -221,18 +228,41 @@ final class DepartureHandler {
         return isTooOld;
     }
 
-    /** Returns the dead-letter queue if the message's latest lease is its last attempt. */
-    Optional<Target> targetAfterLease(MessageReference ref) {
-        var usesSettings = ref.getDeliveryCount() > 0 // A first delivery needs no lookup.
-                && rules.deadLetterTarget().isEmpty()
-                && queue instanceof GateQueue gate
-                && gate.table()
-                        .lease(ref.getMessageID())
-                        .filter(Lease::limitsAttempts)
+    /** Returns whether the message's latest lease is its last attempt. The CMQ API ignores the address settings. */
+    boolean isExhaustedAfterLease(MessageReference ref) {
+        return ref.getDeliveryCount() > 0 // A first delivery needs no lookup.
+                && (rules.maxReceiveCount() > 0
+                        || leaseOf(ref).filter(Lease::limitsAttempts).isPresent())
+                && queue.retries().policy().isExhaustedBy(ref.getDeliveryCount());
+    }
+
+    private Optional<DeliveryFailure> failureOfLease(MessageReference ref) {
+        var report = FailureReport.take(ref);
+        return report != null || leaseOfReceiver(ref).isPresent()
+                ? Optional.of(QueueRetries.describe(ref, report, Kind.LEASE_EXPIRED))
+                : Optional.empty();
+    }
+
+    private Optional<Lease> leaseOf(MessageReference ref) {
+        return queue instanceof GateQueue gate ? gate.table().lease(ref.getMessageID()) : Optional.empty();
+    }
+
+    /** Returns the lease if an HTTP consumer had the latest delivery and has not released it. A push has its own retries. */
+    Optional<Lease> leaseOfReceiver(MessageReference ref) {
+        return leaseOf(ref)
+                .filter(lease -> lease.handle() > 0
+                        && lease.receiveCount() == ref.getDeliveryCount()
+                        && InternalQueues.of(queue.getName()).isEmpty());
+    }
+
+    /** Returns whether a loaded message may have to leave or to wait, because its lease has ended unnoticed. */
+    boolean awaitsOutcomeOfLease(MessageReference ref) {
+        return isExhaustedAfterLease(ref)
+                || leaseOfReceiver(ref)
+                        .filter(lease -> lease.visibleAt()
+                                        + queue.retries().policy().backOff().maxMillis()
+                                > context.now())
                         .isPresent();
-        return usesSettings
-                ? targetIfExhausted(ref, settings())
-                : rules.deadLetterByCount(ref).map(Target::queue);
     }
 
     // --- Expiry ---

@@ -5,7 +5,6 @@ import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.delay.DelayEngine.DelayedMessageFilter;
 import io.quorummq.core.artemis.queue.gate.QueuePositionJournal;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
-import io.quorummq.core.visibility.Lease;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -98,7 +97,9 @@ public final class DueMessages {
             var isNew = due > 0 && ref.getDeliveryCount() == 0 && due == MessageMapper.dueMillis(ref.getMessage());
             traceEndOfLease(ref);
             ref.setScheduledDeliveryTime(0);
-            if (queue.evictor().tryEvict(ref) || (isNew && tryMoveBehindPagedBacklog(ref, Math.min(due, now)))) {
+            if (queue.evictor().tryEvict(ref)
+                    || queue.redelivery().backOffAfterLease(ref)
+                    || (isNew && tryMoveBehindPagedBacklog(ref, Math.min(due, now)))) {
                 continue;
             }
             (isNew ? arrived : returned).add(ref);
@@ -130,7 +131,7 @@ public final class DueMessages {
         if (queue.trace().isOn()
                 && queue.table()
                         .lease(ref.getMessageID())
-                        .filter(lease -> lease.handle() != Lease.NO_HANDLE)
+                        .filter(lease -> lease.handle() > 0)
                         .isPresent()) {
             queue.trace().returned(ref, "its lease ended");
         }

@@ -16,6 +16,7 @@ import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ScheduledDeliveryHandler;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public abstract class EngineQueue extends QueueImpl implements BalancedQueue, De
     final DepartureHandler departures;
     final boolean isPausedByEngine;
     private final SeenMessages seen;
+    private final QueueRetries retries;
     private final ConsumerAdmission admission = new ConsumerAdmission(this);
     private volatile boolean isPausedByOperator;
     private volatile boolean closed;
@@ -58,6 +60,7 @@ public abstract class EngineQueue extends QueueImpl implements BalancedQueue, De
         this.server = server;
         this.isPausedByEngine = context.pauses(configuration);
         this.rules = context.rulesAt(getAddress());
+        this.retries = new QueueRetries(this, context.random());
         this.departures = new DepartureHandler(this, rules, server, context);
         this.quarantine = new Quarantine(this, server, context);
         this.ledger = new MessageLedger(this, context.drops());
@@ -86,6 +89,27 @@ public abstract class EngineQueue extends QueueImpl implements BalancedQueue, De
     @Override
     public SeenMessages seen() {
         return seen;
+    }
+
+    public QueueRetries retries() {
+        return retries;
+    }
+
+    @Override
+    public boolean offer(ServerConsumer consumer, MessageReference ref) {
+        return retries.offer(consumer, ref);
+    }
+
+    @Override
+    public void acknowledge(
+            @Nullable Transaction tx,
+            MessageReference ref,
+            AckReason reason,
+            @Nullable ServerConsumer consumer,
+            boolean delivering)
+            throws Exception {
+        super.acknowledge(tx, ref, reason, consumer, delivering);
+        retries.onSettled();
     }
 
     /** Returns Artemis' scheduler, which is empty unless the queue keeps its delayed messages there. */
@@ -157,6 +181,9 @@ public abstract class EngineQueue extends QueueImpl implements BalancedQueue, De
         FilterCorrector.applyToConsumer(consumer, this);
         admission.admit(consumer, () -> super.addConsumer(consumer));
         seen.consumerAdded(consumer);
+        if (consumer instanceof ServerConsumer) {
+            retries.onConsumerAdded();
+        }
     }
 
     @Override

@@ -86,8 +86,14 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
         var delays = context.part(DelayEngine.class);
         this.due = new DueMessages(this, context, delays, positions);
         this.gate = new VisibilityGate(
-                this, table, rules, positions, context.clock(), context.alarm(server, this, due::release));
-        this.leases = new LeaseManager(this, gate, context.leaseLimits(rules), server, context.random());
+                this,
+                table,
+                departures::awaitsOutcomeOfLease,
+                positions,
+                context.clock(),
+                context.alarm(server, this, due::release));
+        this.leases =
+                new LeaseManager(this, gate, context.leaseLimits(rules), server, context.random(), context.level());
         this.hidden = new HiddenMessages(this, table, delays);
         this.purger = new QueuePurger(this, storage, delays, branches, context.unreadableItems());
         this.evictor = new MessageEvictor(this, rules, isPausedByEngine);
@@ -262,7 +268,7 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
             return true;
         }
         groups.markInFlightIfLeased(ref);
-        if (!gate.hide(ref) && !gate.holdForDeadLettering(ref)) {
+        if (!gate.hide(ref) && !gate.holdForOutcome(ref)) {
             return false;
         }
         if (!ref.isPaged()) {

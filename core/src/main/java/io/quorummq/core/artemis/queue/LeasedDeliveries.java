@@ -46,6 +46,7 @@ record LeasedDeliveries(GateQueue queue, ActiveMQServer server) {
                 var ref = fitting.get(i);
                 queue.groups().markInFlight(ref); // Ordering may have been switched on since the message was taken.
                 var isLast = i == fitting.size() - 1;
+                queue.retries().onLease(ref, receive.client());
                 var lease = queue.leases().grant(ref, millis, limitsAttempts, isLast, operation.completion());
                 unleased.remove();
                 queue.purger().deleteLeasedIfCleared(ref);
@@ -88,7 +89,10 @@ record LeasedDeliveries(GateQueue queue, ActiveMQServer server) {
 
     private <D> void complete(PendingReceive<D> receive, List<MessageReference> leased, List<D> deliveries) {
         try {
-            leased.forEach(ref -> queue.trace().delivered(ref, receive.client()));
+            if (queue.trace().isOn()) {
+                var client = receive.client().get();
+                leased.forEach(ref -> queue.trace().delivered(ref, client));
+            }
         } finally {
             receive.result().complete(deliveries);
         }

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.message.convert.PagedPull;
 import io.quorummq.core.artemis.queue.gate.MessageTransit;
+import io.quorummq.core.artemis.queue.trace.TraceClientContext;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.thread.BackgroundTasks;
@@ -67,8 +68,7 @@ public final class LongPollConsumer implements Consumer {
     /** Receives messages and converts them with the given reader; see {@link io.quorummq.core.queue.Broker#receive}. */
     public <D> CompletableFuture<List<D>> receive(
             int max, Duration wait, Duration visibility, ReceivedMessageReader<D> reading) {
-        var request =
-                new PendingReceive<>(max, visibility, reading, queue.trace().client());
+        var request = new PendingReceive<>(max, visibility, reading, TraceClientContext.later());
         synchronized (queue) {
             if (closed) {
                 request.completeEmpty(engineCloses);
@@ -228,6 +228,11 @@ public final class LongPollConsumer implements Consumer {
             groupOrder.begin();
             return HandleStatus.BUSY;
         }
+        // A worker that crashes on one message lets the leases of its whole batch expire.
+        var isAlone = next.reading().limitsAttempts() && queue.retries().isLastRetry(ref);
+        if (isAlone && !next.taken().isEmpty()) {
+            return HandleStatus.BUSY;
+        }
         try {
             if (!next.reading().canRead(ref, sizes)) {
                 return HandleStatus.NO_MATCH;
@@ -240,7 +245,7 @@ public final class LongPollConsumer implements Consumer {
         if (next.taken().size() == 1) {
             served.add(new Served(next, queue.transit().start()));
         }
-        if (next.isFull(sizes)) {
+        if (isAlone || next.isFull(sizes)) {
             waiting.remove(next);
         }
         if (!closing) {

@@ -33,18 +33,18 @@ public final class MessageEvictor {
     }
 
     /**
-     * Hides the messages that have exceeded the maximum receive count while their queue is being loaded. They are
-     * dead-lettered when they become due, which is as soon as the engine serves clients.
+     * Hides the messages whose leases have ended unnoticed while their queue is being loaded. The retry policy is applied
+     * when they become due, which is as soon as the engine serves clients.
      */
     public void hideExhaustedOnLoad(Collection<MessageReference> loaded) {
         var gate = queue.gate();
         var leaving = Collections.<MessageReference>newSetFromMap(new IdentityHashMap<>());
         loaded.stream()
-                .filter(ref -> rules.deadLetterByCount(ref).isPresent()
+                .filter(ref -> queue.departures.awaitsOutcomeOfLease(ref)
                         && !gate.table().hides(ref.getMessageID(), queue.gate().now()))
                 .forEach(leaving::add);
         if (!leaving.isEmpty()) {
-            queue.take(leaving::contains, leaving.size(), false).forEach(gate::holdForDeadLettering);
+            queue.take(leaving::contains, leaving.size(), false).forEach(gate::holdForOutcome);
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ final class PendingReceive<D> {
     private final int max;
     private final Duration visibility;
     private final ReceivedMessageReader<D> reading;
-    private final String client;
+    private final Supplier<String> client;
     private final CompletableFuture<List<D>> answer = new CompletableFuture<>();
     private final List<MessageReference> taken = new ArrayList<>();
     private long takenBytes;
@@ -35,15 +36,15 @@ final class PendingReceive<D> {
      *
      * @param visibility how long the messages are leased
      */
-    PendingReceive(int max, Duration visibility, ReceivedMessageReader<D> reading, String client) {
+    PendingReceive(int max, Duration visibility, ReceivedMessageReader<D> reading, Supplier<String> client) {
         this.client = client;
         this.max = max;
         this.visibility = visibility;
         this.reading = reading;
     }
 
-    /** Returns the name of the receiving client as it appears in message traces. */
-    String client() {
+    /** Returns the name of the receiving client. */
+    Supplier<String> client() {
         return client;
     }
 

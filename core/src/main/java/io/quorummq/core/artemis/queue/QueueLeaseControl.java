@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.message.convert.FailureReport;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.lease.UnreadMessageRemover;
+import io.quorummq.core.artemis.queue.trace.TraceClientContext;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
+import io.quorummq.core.message.DeliveryFailure;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.LeaseControl;
 import io.quorummq.core.visibility.Lease;
@@ -13,10 +16,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Extends, releases and dead-letters the leased messages of one queue. All changes run on the queue's own thread, which
@@ -50,7 +55,7 @@ public final class QueueLeaseControl implements LeaseControl {
     }
 
     @Override
-    public CompletionStage<List<ReceiptHandle>> release(List<ReceiptHandle> handles, Duration delay) {
+    public CompletionStage<List<ReceiptHandle>> release(List<ReceiptHandle> handles, @Nullable Duration delay) {
         return onQueueThread(operation -> {
             var now = context.now();
             var invalid = changeEach(handles, handle -> release(handle, now, delay, operation));
@@ -61,28 +66,34 @@ public final class QueueLeaseControl implements LeaseControl {
         });
     }
 
-    private boolean release(long handle, long now, Duration delay, StorageOperation operation) throws Exception {
-        var inMemory = queue.table()
-                .leaseOwnedBy(handle, now)
-                .flatMap(lease -> queue.table().peek(lease.messageId()));
-        if (inMemory.isPresent() && queue.trace().isOn()) {
-            queue.trace()
-                    .returned(inMemory.get(), delay.isZero() ? "released" : "released for " + delay.toSeconds() + " s");
+    private boolean release(long handle, long now, @Nullable Duration requested, StorageOperation operation)
+            throws Exception {
+        var held = queue.table().leaseOwnedBy(handle, now).orElse(null);
+        if (held == null) {
+            return false;
         }
+        var inMemory = queue.table().peek(held.messageId());
+        if (inMemory.isPresent() && queue.trace().isOn()) {
+            var pause = requested == null || requested.isZero() ? "" : " for " + requested.toSeconds() + " s";
+            queue.trace().returned(inMemory.get(), "released" + pause);
+        }
+        if (inMemory.filter(queue.departures::isExhaustedAfterLease).isPresent()) {
+            new FailureReport(DeliveryFailure.Kind.FAILED, null).attachTo(inMemory.get());
+            if (tryRemove(handle, now, queue.evictor()::tryEvict)) {
+                return true;
+            }
+        }
+        var delay = Objects.requireNonNullElse(
+                requested, Duration.ofMillis(queue.retries().beginRetry(held.receiveCount())));
         if (delay.isZero()) {
             return queue.leases().change(handle, now, lease -> lease.with(Lease.NO_HANDLE, 0), operation.completion());
         }
         var due = now + delay.toMillis();
-        var delays = context.part(DelayEngine.class);
-        var mayLeave = inMemory.isPresent()
-                && (!delays.isNear(due)
-                        || queue.departures.targetAfterLease(inMemory.get()).isPresent());
+        var mayLeave = inMemory.isPresent() && !context.part(DelayEngine.class).isNear(due);
         if (mayLeave && tryRemove(handle, now, ref -> evictOrPostpone(ref, delay))) {
             return true;
         }
-        // If the memory for delayed messages is used up, the message stays leased under a handle that nobody knows.
-        // The lease limits then keep receivers from filling the heap with released messages.
-        var owner = delays.isNear(now) ? Lease.NO_HANDLE : queue.leases().newHandle();
+        var owner = queue.redelivery().ownerOfPause();
         return queue.leases().change(handle, now, lease -> lease.with(owner, due), operation.completion());
     }
 
@@ -92,14 +103,14 @@ public final class QueueLeaseControl implements LeaseControl {
 
     @Override
     public CompletionStage<Boolean> deadLetter(ReceiptHandle handle, String reason) {
-        var client = queue.trace().client();
+        var client = TraceClientContext.later().get();
         return onQueueThread(operation -> {
             var now = context.now();
             if (queue.table().leaseOwnedBy(handle.value(), now).isEmpty()) {
                 return invalid(operation);
             }
             Step<MessageReference> rejection = ref -> queue.trace().onBehalfOf(client, () -> {
-                queue.departures.rejectLeased(ref, reason);
+                queue.departures.rejectLeased(ref, reason, client);
                 return true;
             });
             // Claim first: an unread message can be read at any moment, but a message in memory stays there.

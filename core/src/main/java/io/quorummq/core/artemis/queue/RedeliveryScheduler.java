@@ -44,6 +44,32 @@ public final class RedeliveryScheduler {
     }
 
     /**
+     * Hides a message whose lease has expired until its back-off ends, and returns whether it did. Nothing is stored, because
+     * the next leader derives the back-off from the same lease.
+     */
+    boolean backOffAfterLease(MessageReference ref) {
+        var lease = queue.departures.leaseOfReceiver(ref).orElse(null);
+        if (lease == null) {
+            return false;
+        }
+        var due = lease.visibleAt() + queue.retries().beginRetry(lease.receiveCount());
+        var delayMillis = due - context.now();
+        if (delayMillis > 0 && tryPostpone(ref, delayMillis)) {
+            return true;
+        }
+        queue.table().updateLease(lease.with(ownerOfPause(), due));
+        return queue.gate().hideAgain(ref);
+    }
+
+    /**
+     * Returns the handle for the pause after a lease. If the memory for delayed messages is used up, the message stays leased
+     * under a negative handle, which nobody knows. The lease limits then keep receivers from filling the heap.
+     */
+    long ownerOfPause() {
+        return delays.isNear(context.now()) ? Lease.NO_HANDLE : -queue.leases().newHandle();
+    }
+
+    /**
      * Moves the message to a bucket if its redelivery delay is long, and returns whether it was moved. If the move
      * fails, the message waits in memory instead, because an exception would leave it in no queue.
      */
@@ -67,7 +93,10 @@ public final class RedeliveryScheduler {
         if (!ref.isDurable() || new DelayTargets(context).find(queue.getID()).isEmpty() || delays.isNear(due)) {
             return false;
         }
-        if (queue.groups().appliesTo(ref)) {
+        // After a restart, the groups of an HTTP consumer are not ordered until its next receive.
+        if (queue.groups().appliesTo(ref)
+                || (queue.groups().ignoresGroupOf(ref)
+                        && queue.departures.leaseOfReceiver(ref).isPresent())) {
             return false; // A message returns from a bucket at the end of the queue, behind the rest of its group.
         }
         var firstReceived = queue.table().lease(id).map(Lease::firstReceived).orElse(0L);

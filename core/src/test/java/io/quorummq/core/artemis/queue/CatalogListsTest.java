@@ -221,7 +221,7 @@ final class CatalogListsTest {
     }
 
     private static QueueAttributes deadLettersTo(String target) {
-        return TestQueueAttributes.deadLetters(new DeadLetterPolicy.ByReceiveCount(new QueueName(target), 3));
+        return TestQueueAttributes.deadLetters(DeadLetterPolicy.byReceiveCount(new QueueName(target), 3));
     }
 
     private List<String> sourcesOf(String target) {

@@ -281,7 +281,7 @@ final class ConcurrentAdministrationTest {
     private void setAttributes(String queue) {
         if (!isLastValue(queue)) {
             var attributes = QueueAttributes.DEFAULT
-                    .withDeadLetterPolicy(new DeadLetterPolicy.ByReceiveCount(new QueueName("DLQ"), 1))
+                    .withDeadLetterPolicy(DeadLetterPolicy.byReceiveCount(new QueueName("DLQ"), 1))
                     .with(QueueAttribute.REWIND, queue.equals("paged") ? 3600 : 0);
             now(engine.broker()
                     .update(engine.find(queue), GroupedQueue.ordered(attributes, numbers.incrementAndGet() % 2 == 0)));

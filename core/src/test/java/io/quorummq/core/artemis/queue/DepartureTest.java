@@ -267,7 +267,7 @@ final class DepartureTest {
     @ParameterizedTest
     @EnumSource
     void releasedMessagesRegainTheirPlaces(Kind kind) throws Exception {
-        create(kind, settings -> {});
+        create(kind, settings -> settings.setMaxDeliveryAttempts(2));
         send("a", "b", "c");
 
         consume(AMQP_ACKNOWLEDGE, "name <> 'a'", 2, (session, last) -> settle(last, RELEASED));

@@ -185,7 +185,7 @@ final class OrderedGroupsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void deadLetteringUnblocksTheGroup(boolean isPaged) throws Exception {
-        var policy = new DeadLetterPolicy.ByReceiveCount(new QueueName("DLQ"), 1);
+        var policy = DeadLetterPolicy.byReceiveCount(new QueueName("DLQ"), 1);
         var queue = create(isPaged, ordered(QueueAttributes.DEFAULT.withDeadLetterPolicy(policy), true));
         queue.send("a1", "a2");
         queue.expect("a1");

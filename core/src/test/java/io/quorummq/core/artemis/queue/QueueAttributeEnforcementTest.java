@@ -162,8 +162,7 @@ class QueueAttributeEnforcementTest {
         clients.send(Protocol.CORE, "aging", "old");
         clock.advance(TEN_DAYS);
         clients.send(Protocol.CMQ, "aging", "young");
-        var policy =
-                AttributeChanges.none().with(new DeadLetterPolicy.ByAge(new QueueName("dead"), Duration.ofMinutes(5)));
+        var policy = AttributeChanges.none().with(DeadLetterPolicy.byAge(new QueueName("dead"), Duration.ofMinutes(5)));
 
         assertThat(now(queue("aging").preview(policy)).tooOld()).isEqualTo(1);
         set("aging", policy);

@@ -3,7 +3,11 @@ package io.quorummq.core.artemis.openwire;
 
 import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
 import io.quorummq.core.artemis.message.OpenWire;
+import io.quorummq.core.artemis.message.convert.FailureReport;
+import io.quorummq.core.artemis.message.convert.RedeliveredReference;
 import io.quorummq.core.artemis.openwire.OpenWireRange.Delivery;
+import io.quorummq.core.artemis.queue.QueueRetries;
+import io.quorummq.core.message.DeliveryFailure.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import org.apache.activemq.artemis.core.protocol.openwire.OpenWireConnection;
 import org.apache.activemq.artemis.core.protocol.openwire.OpenWireInterceptor;
 import org.apache.activemq.artemis.core.protocol.openwire.amq.AMQConsumer;
@@ -30,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 record OpenWireAck(MessageAck command, OpenWireConnection connection) {
 
     private static final int REORDERING_VERSION_MAX = 10;
+    private static final Pattern EXCEEDED_LIMIT =
+            Pattern.compile("(?s)maximumRedeliveries = (\\d++).*?}(?:, cause:|\\z)(.*)");
     private static final AtomicLong DELIVERIES = new AtomicLong();
 
     /** Returns an interceptor that splits the ranges that Artemis would misapply. */
@@ -42,6 +49,7 @@ record OpenWireAck(MessageAck command, OpenWireConnection connection) {
                 if (ack.isStandard() ? isRange || !unidentified.isEmpty() : isRange && request.isPoisonAck()) {
                     ack.split(unidentified);
                 }
+                ack.reportFailure();
             }
             return true;
         };
@@ -49,13 +57,51 @@ record OpenWireAck(MessageAck command, OpenWireConnection connection) {
 
     /** Records the position of a delivery. The caller must hold the lock that orders the deliveries of the connection. */
     static void recordDelivery(MessageReference ref, ServerConsumer consumer, MessageId id) {
-        ref.setProtocolData(
-                Delivery.class,
-                new Delivery(
-                        id,
-                        consumer.getSequentialID(),
-                        DELIVERIES.incrementAndGet(),
-                        ref.getMessage().getPriority()));
+        var delivery = new Delivery(
+                id,
+                consumer.getSequentialID(),
+                DELIVERIES.incrementAndGet(),
+                ref.getMessage().getPriority());
+        delivery.count = RedeliveredReference.stored(ref).getDeliveryCount();
+        ref.setProtocolData(Delivery.class, delivery);
+    }
+
+    /**
+     * Reports the messages that the client has rolled back. It redelivers them itself, until its own limit makes it reject them.
+     * With a limit of 0, it leaves the retries to the queue.
+     */
+    private void reportFailure() {
+        var consumers = command.isPoisonAck() || command.isRedeliveredAck() ? consumers() : List.<ServerConsumer>of();
+        var cause = command.getPoisonCause() == null
+                ? ""
+                : String.valueOf(command.getPoisonCause().getMessage());
+        var limit = EXCEEDED_LIMIT.matcher(cause);
+        var hasExceededLimit = limit.find();
+        if (consumers.isEmpty() || (command.isPoisonAck() && !hasExceededLimit)) {
+            return;
+        }
+        var consumer = sourceOfLast(consumers);
+        for (var ref : consumer.scanDeliveringReferences(
+                false,
+                ref -> first().equals(ref.getProtocolData(MessageId.class)),
+                ref -> last().equals(ref.getProtocolData(MessageId.class)))) {
+            var delivery = deliveryOf(ref, consumer);
+            if (delivery == null) {
+                continue;
+            }
+            if (hasExceededLimit) {
+                var error = limit.group(2).equals("null") ? null : limit.group(2);
+                new FailureReport(limit.group(1).equals("0") ? Kind.FAILED : Kind.REJECTED, error).attachTo(ref);
+                QueueRetries.onRejection(ref, consumer);
+            } else {
+                delivery.count++;
+                ((AMQConsumer) consumer.getProtocolData()).addRolledback(ref);
+            }
+            ref.setDeliveryCount(delivery.count);
+        }
+        if (hasExceededLimit && limit.group(1).equals("0") && consumers.size() == 1 && count() == 1) {
+            command.setPoisonCause(null); // Artemis would add the cause to the message that stays.
+        }
     }
 
     boolean isStandard() {
@@ -299,6 +345,7 @@ record OpenWireAck(MessageAck command, OpenWireConnection connection) {
     }
 
     private void process(OpenWireConnection.CommandProcessor processor) {
+        reportFailure();
         try {
             processor.processMessageAck(command);
         } catch (Exception e) {

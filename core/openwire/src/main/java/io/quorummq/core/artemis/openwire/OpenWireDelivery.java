@@ -13,9 +13,9 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 record OpenWireDelivery(OpenWireDeliveryConverter converter, OpenWireDuplicateBypass duplicates, AMQSession session)
         implements ProtocolDelivery {
     @Override
-    public Message adapt(Message stored, Message converted, ServerConsumer consumer, boolean isFlagged) {
+    public Message adapt(Message stored, Message converted, ServerConsumer consumer, boolean isRedelivery) {
         var shown = converter.of(stored, converted, consumer);
-        return isFlagged ? OpenWireDeliveryConverter.exemptFromRedeliveryLimit(stored, shown) : shown;
+        return isRedelivery ? OpenWireDeliveryConverter.exemptFromRedeliveryLimit(stored, shown) : shown;
     }
 
     @Override

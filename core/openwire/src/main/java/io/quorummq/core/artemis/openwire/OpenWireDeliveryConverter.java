@@ -57,7 +57,7 @@ record OpenWireDeliveryConverter(RequestIdTranslator ids) {
     }
 
     /**
-     * Keeps the client from dead-lettering a message on arrival because of its {@link RedeliveredFlag}. The client skips that
+     * Keeps the client from dead-lettering a message on arrival because of its earlier deliveries. The client skips that
      * check for a message with this property, which the redelivery plugin of a Classic broker sets.
      */
     static Message exemptFromRedeliveryLimit(Message stored, Message shown) {

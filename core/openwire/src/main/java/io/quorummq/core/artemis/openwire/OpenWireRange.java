@@ -94,6 +94,9 @@ record OpenWireRange(List<Delivery> held, int first, int last) {
         /** Whether the client may have asked to dead-letter this message. */
         boolean mayBeRejected;
 
+        /** The delivery count, including the redeliveries within the client. */
+        int count;
+
         Delivery(MessageId id, long consumer, long position, int priority) {
             this.id = id;
             this.consumer = consumer;

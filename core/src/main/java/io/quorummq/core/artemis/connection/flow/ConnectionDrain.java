@@ -19,6 +19,7 @@ import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.spi.core.remoting.Connection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +77,12 @@ public final class ConnectionDrain {
     /** Returns an empty result until the client's protocol is known. */
     public static Optional<ConnectionDrain> of(Channel channel) {
         return Optional.ofNullable(channel.attr(DRAIN).get());
+    }
+
+    /** Returns whether the connection ends because of a planned stop. */
+    public static boolean hasStarted(Connection transport) {
+        return transport instanceof NettyConnection netty
+                && of(netty.getChannel()).filter(drain -> drain.isStarted.get()).isPresent();
     }
 
     /** Notes that the peer is another node, which closes the channel when it has read the end of the output. */

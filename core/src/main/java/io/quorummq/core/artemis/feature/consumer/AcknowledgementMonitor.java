@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
 import io.quorummq.core.artemis.limit.UncommittedAcks;
 import io.quorummq.core.artemis.message.convert.DeliveryAttemptTracker;
+import io.quorummq.core.artemis.queue.EngineQueue;
 import io.quorummq.core.management.DeliveryStatus;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
@@ -75,7 +76,8 @@ public final class AcknowledgementMonitor implements EnginePart, ActiveMQServerQ
                 settings.ackTimeout(queue).toSeconds(),
                 waits.since(),
                 waits.stuckConsumers(),
-                timeoutsByQueue.getOrDefault(queue.getID(), 0L));
+                timeoutsByQueue.getOrDefault(queue.getID(), 0L),
+                queue instanceof EngineQueue own ? own.retries().count() : 0);
     }
 
     /** Returns what each consumer of the queue holds now. Consumers that hold nothing are omitted. */

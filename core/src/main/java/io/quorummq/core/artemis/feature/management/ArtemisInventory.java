@@ -2,10 +2,12 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.Permission;
+import io.quorummq.core.QueueRetryPolicy;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.BalanceAuditor;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.EngineQueue;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.ProvisionalCounts;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
@@ -115,6 +117,13 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     @Override
     public Optional<Long> storedBytes(String queue) {
         return operator.queuesNamed(queue).findFirst().map(found -> Math.max(0, found.getPersistentSize()));
+    }
+
+    @Override
+    public Optional<QueueRetryPolicy> retryPolicy(String queue) {
+        return operator.queuesNamed(queue)
+                .findFirst()
+                .map(found -> found instanceof EngineQueue own ? own.retries().policy() : null);
     }
 
     @Override

@@ -80,7 +80,8 @@ final class DeadLetterSummary {
     }
 
     private Optional<Group> add(MessageReference ref) {
-        return MessageMapper.deadLetter(ref.getMessage()).map(cause -> {
+        return MessageMapper.deadLetter(ref.getMessage()).map(letter -> {
+            var cause = new DeadLetter(letter.sourceQueue(), letter.reason());
             var key = groups.size() < GROUPS_MAX || groups.containsKey(cause) ? cause : OTHERS;
             var group = groups.computeIfAbsent(key, first -> new Group(new LongSummaryStatistics(), new BitSet()));
             group.times().accept(DeadLetterHistory.deadLetteredMillis(ref.getMessage()));

@@ -61,7 +61,9 @@ final class FailedPushHandler {
             target = deadLetters.targets().configuredOrCreated(queue, ref.getMessage());
         }
         if (target.isPresent()) {
-            return deadLetters.move(queue, ref, target.get(), reason, false) ? Outcome.KEPT : Outcome.STAYS;
+            return deadLetters.move(queue, ref, target.get(), new DeadLetters.Cause(reason), false)
+                    ? Outcome.KEPT
+                    : Outcome.STAYS;
         }
         RemovalReasons.state(ref, MessageEnd.PUSH_FAILED);
         queue.remove(null, ref, AckReason.KILLED, false, new Removal(TraceStage.DELETED, reason));

@@ -2,7 +2,9 @@
 package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.artemis.feature.outbox.EncodedMessage;
+import io.quorummq.core.artemis.message.convert.FailureReport;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A message on a {@link Link}. Clients, consumers and calls have numbers that the connection's shard chooses. */
 sealed interface Frame {
@@ -58,8 +60,14 @@ sealed interface Frame {
      * @param count its delivery count, which only the connection's shard can tell
      * @param isRefused whether the consumer must not get it again
      * @param isFlagged whether an application may have seen it, whatever its count
+     * @param failure needs feature level 7
      */
-    record Released(long delivery, int count, boolean isRefused, boolean isFlagged) {}
+    record Released(
+            long delivery,
+            int count,
+            boolean isRefused,
+            boolean isFlagged,
+            @Nullable FailureReport failure) {}
 
     // From the connection's shard to the owner
 

@@ -24,6 +24,8 @@ import io.quorummq.core.artemis.feature.remote.Frame.Request;
 import io.quorummq.core.artemis.feature.remote.Frame.Response;
 import io.quorummq.core.artemis.feature.remote.Frame.Send;
 import io.quorummq.core.artemis.feature.remote.Frame.Unprepare;
+import io.quorummq.core.artemis.message.convert.FailureReport;
+import io.quorummq.core.message.DeliveryFailure;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -32,6 +34,7 @@ import java.util.List;
 
 /** Writes and reads frames. Each begins with the position of its layout in a list, so new layouts must be added at the end. */
 final class FrameCodec {
+    private static final int HAS_FAILURE = 4;
     private static final int HEADER_BYTES = 64;
 
     private static final List<Layout<?>> LAYOUTS = List.of(
@@ -130,7 +133,14 @@ final class FrameCodec {
                         writeList(out, frame.deliveries(), one -> {
                             out.writeLong(one.delivery());
                             out.writeInt(one.count());
-                            out.writeByte(bits(one.isRefused(), one.isFlagged()));
+                            var failure = one.failure();
+                            out.writeByte(bits(one.isRefused(), one.isFlagged()) | (failure == null ? 0 : HAS_FAILURE));
+                            if (failure != null) {
+                                out.writeUTF(failure.kind().name());
+                                out.writeUTF(failure.error());
+                                out.writeUTF(failure.blame().name());
+                                out.writeBoolean(failure.isResent());
+                            }
                         });
                     },
                     in -> new Release(
@@ -223,7 +233,14 @@ final class FrameCodec {
         var delivery = in.readLong();
         var count = in.readInt();
         var bits = in.readByte();
-        return new Released(delivery, count, (bits & 1) != 0, (bits & 2) != 0);
+        var failure = (bits & HAS_FAILURE) == 0
+                ? null
+                : new FailureReport(
+                        DeliveryFailure.Kind.valueOf(in.readUTF()),
+                        in.readUTF(),
+                        FailureReport.Blame.valueOf(in.readUTF()),
+                        in.readBoolean());
+        return new Released(delivery, count, (bits & 1) != 0, (bits & 2) != 0, failure);
     }
 
     private static Deliver readDeliver(DataInputStream in) throws IOException {

@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.message.convert.HeldAcknowledgement;
 import io.quorummq.core.artemis.message.convert.PagedPull;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.UnconvertibleMessageHandler;
+import io.quorummq.core.artemis.queue.QueueRetries;
 import io.quorummq.core.artemis.queue.consumer.ConsumerRejections;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import java.time.Duration;
@@ -87,12 +88,11 @@ final class OwnerConsumer {
 
     /** Returns whether there is credit for the message that the queue is about to deliver. */
     boolean offer(MessageReference ref) {
-        var permit = DeliveryPermit.of(real);
-        if (permit.equals(DeliveryPermit.WITHHELD)) {
+        if (DeliveryPermit.of(real).equals(DeliveryPermit.WITHHELD)) {
             return false;
         }
         wasOffered = true;
-        if (!hasCredit() || !permit.admits(ref)) {
+        if (!hasCredit() || !DeliveryPermit.allows(real, ref)) {
             return false;
         }
         offered = ref;
@@ -251,6 +251,12 @@ final class OwnerConsumer {
                 ref.setDeliveryCount(released.count());
                 if (released.isFlagged()) {
                     RedeliveredFlag.set(ref);
+                }
+                if (released.failure() != null) {
+                    released.failure().attachTo(ref);
+                }
+                if (release.outcome() == Frame.Outcome.REJECTED) {
+                    QueueRetries.onRejection(ref, real);
                 }
                 if (released.isRefused() && !isDetached) {
                     ConsumerRejections.reject(real, ref);

@@ -179,9 +179,7 @@ final class OwnerSession implements SessionCallback {
     @Override
     public boolean updateDeliveryCountAfterCancel(ServerConsumer consumer, MessageReference ref, boolean failed) {
         RedeliveredFlag.set(ref);
-        if (!DeliveryAttemptTracker.isCharged(consumer, ref)) {
-            ref.decrementDeliveryCount();
-        }
+        DeliveryAttemptTracker.onChargedRelease(consumer, ref, false);
         return true;
     }
 

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.remote;
 
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.limit.Backlog;
+import io.quorummq.core.artemis.message.convert.FailureReport;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.StoredBody;
 import io.quorummq.core.artemis.message.output.ConnectionOutput;
@@ -304,13 +305,18 @@ final class ProxyFeed {
     }
 
     private void send(List<ProxyReference> refs) {
+        var reportsFailures = context.engine().level().allows(FeatureLevel.RETRY_POLICIES);
         var frames = new LinkedHashMap<Map.Entry<Attachment, Frame.Outcome>, List<Frame.Released>>();
         for (var ref : refs) {
             if (settle(ref)) {
                 var isRefused = consumer != null && ConsumerRejections.hasRejected(consumer, ref);
                 frames.computeIfAbsent(Map.entry(ref.source(), ref.outcome()), first -> new ArrayList<>())
                         .add(new Frame.Released(
-                                ref.id().delivery(), ref.getDeliveryCount(), isRefused, RedeliveredFlag.isSet(ref)));
+                                ref.id().delivery(),
+                                ref.getDeliveryCount(),
+                                isRefused,
+                                RedeliveredFlag.isSet(ref),
+                                reportsFailures ? FailureReport.of(ref) : null));
             }
         }
         frames.forEach((key, released) -> {

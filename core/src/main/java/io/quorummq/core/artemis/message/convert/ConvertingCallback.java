@@ -9,6 +9,7 @@ import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.core.impl.CoreSessionCallback;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionCallback;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -94,7 +95,7 @@ public final class ConvertingCallback implements SessionCallback {
         MessageReference shown;
         try {
             var marked = routingType.mark(stored, form.of(stored, consumer), consumer);
-            var converted = protocol.adapt(stored, marked, consumer, deliveryCount > ref.getDeliveryCount());
+            var converted = protocol.adapt(stored, marked, consumer, deliveryCount > 1);
             shown = protocol.prepare(RedeliveredReference.showing(ref, stored, converted, deliveryCount), consumer);
         } catch (Exception | StackOverflowError e) {
             setAside.handleUnconvertible(consumer, ref, e);
@@ -149,15 +150,20 @@ public final class ConvertingCallback implements SessionCallback {
 
     @Override
     public boolean updateDeliveryCountAfterCancel(ServerConsumer consumer, MessageReference ref, boolean failed) {
-        // An OpenWire client reports which messages its application received, unless it disconnected abruptly. The
-        // other protocols do not report this.
+        // OpenWire and MQTT report which messages may have reached the application. The other protocols do not.
         var isTried = session.updateDeliveryCountAfterCancel(consumer, ref, failed);
-        if (failed || isTried || !orderly.appliesTo(consumer)) {
+        var isAbrupt = failed || !orderly.appliesTo(consumer);
+        if (isAbrupt || isTried) {
             RedeliveredFlag.set(ref);
         } else if (!orderly.isSessionClosing()) {
             attempts.onReturn(consumer, ref);
         }
-        attempts.onRelease(consumer, ref, failed || isTried);
+        var isMqtt = session instanceof MQTTSessionCallback;
+        attempts.onRelease(
+                consumer,
+                ref,
+                new DeliveryAttemptTracker.End(
+                        conversions.transport(), isTried || (failed && !isMqtt), isAbrupt, isMqtt));
         return true;
     }
 
@@ -181,7 +187,7 @@ public final class ConvertingCallback implements SessionCallback {
         }
         return conversions.admitsOutput(consumer, ref)
                 && session.hasCredits(consumer, ref)
-                && DeliveryPermit.of(consumer).admits(ref)
+                && DeliveryPermit.allows(consumer, ref)
                 && conversions.admitsConversion(consumer, ref);
     }
 

@@ -1,47 +1,58 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
-import java.util.function.BooleanSupplier;
+import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
+import io.quorummq.core.artemis.message.convert.FailureReport.Blame;
+import io.quorummq.core.message.DeliveryFailure.Kind;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
+import org.apache.activemq.artemis.spi.core.remoting.Connection;
 
 /**
- * Decides which unacknowledged messages count as a delivery attempt when a consumer ends. A consumer processes messages
- * in order, so only the first can have reached the application; the others were prefetched and do not count. Artemis
- * counts either all of them or none.
+ * Reports which unacknowledged message has failed when a consumer ends. A consumer processes messages in order, so that is
+ * most likely the first; the others were prefetched and do not count. Artemis counts either all of them or none.
  */
 public final class DeliveryAttemptTracker {
     private static final String TRIED = "quorummq-tried";
+    private static final String LOSS = "quorummq-loss";
     private static final String CORE_API = "quorummq-core-api";
 
-    private final BooleanSupplier isNodeEnding;
-    private final Predicate<ProtonServerSenderContext> failedAtFirst;
+    private final Predicate<Connection> isStopping;
+    private final Function<ProtonServerSenderContext, Optional<FailureReport>> linkFailures;
     private final Predicate<ServerConsumer> showsFlag;
     private final Predicate<ServerConsumer> usesCoreApi;
 
     /**
      * Creates the tracker.
      *
-     * @param isNodeEnding whether consumers are closing because the node is stopping, in which case no attempt is
-     *     counted
-     * @param failedAtFirst whether an AMQP client disconnected abruptly while it may have been processing its first
-     *     message
+     * @param isStopping whether a connection ends because a node is stopping, in which case no attempt is counted
+     * @param linkFailures how an AMQP link has failed while its client may have been processing a message
      * @param showsFlag whether a consumer gets the {@link RedeliveredFlag} on a message without an attempt
      * @param usesCoreApi whether a consumer belongs to a core client without JMS, which can roll back a message that it has
      *     received and not acknowledged
      */
     public DeliveryAttemptTracker(
-            BooleanSupplier isNodeEnding,
-            Predicate<ProtonServerSenderContext> failedAtFirst,
+            Predicate<Connection> isStopping,
+            Function<ProtonServerSenderContext, Optional<FailureReport>> linkFailures,
             Predicate<ServerConsumer> showsFlag,
             Predicate<ServerConsumer> usesCoreApi) {
         this.usesCoreApi = usesCoreApi;
         this.showsFlag = showsFlag;
-        this.isNodeEnding = isNodeEnding;
-        this.failedAtFirst = failedAtFirst;
+        this.isStopping = isStopping;
+        this.linkFailures = linkFailures;
     }
+
+    /**
+     * The end of a consumer, as far as it concerns one message.
+     *
+     * @param isTried whether the application may have been processing the message
+     * @param isAbrupt whether the client has not ended the consumer itself
+     */
+    record End(Connection transport, boolean isTried, boolean isAbrupt, boolean isMqtt) {}
 
     /**
      * Charges the delivery attempt to this message instead of the first one, because it is why the consumer is about to
@@ -51,19 +62,37 @@ public final class DeliveryAttemptTracker {
         consumer.addAttachment(TRIED, ref.getMessageID());
     }
 
-    /** Returns whether {@link #chargeAttempt} was last called for this message. */
-    public static boolean isCharged(ServerConsumer consumer, MessageReference ref) {
-        return Long.valueOf(ref.getMessageID()).equals(consumer.getAttachment(TRIED));
+    /** Reports a released message as failed if {@link #chargeAttempt} was last called for it, and otherwise as prefetched. */
+    public static void onChargedRelease(ServerConsumer consumer, MessageReference ref, boolean isResent) {
+        if (Long.valueOf(ref.getMessageID()).equals(consumer.getAttachment(TRIED))) {
+            new FailureReport(Kind.CLOSED, null).with(Blame.CERTAIN, isResent).attachTo(ref);
+        } else {
+            ref.decrementDeliveryCount();
+        }
     }
 
     /**
-     * Decrements the delivery count of a released message that was only prefetched. Must be called for each message in
-     * delivery order.
+     * Reports what has happened to a released message, and takes back its delivery count if it was only prefetched. Must be
+     * called for each message in delivery order, after the consumer has given it up.
      */
-    void onRelease(ServerConsumer consumer, MessageReference ref, boolean failed) {
-        if (!countsAsAttempt(consumer, ref, failed)) {
+    void onRelease(ServerConsumer consumer, MessageReference ref, End end) {
+        if (consumer.getAttachment(LOSS) instanceof FailureReport loss) {
+            loss.with(Blame.POSSIBLE, end.isMqtt()).attachTo(ref);
             ref.decrementDeliveryCount();
+            return;
         }
+        var failure =
+                consumer.getAttachment(TRIED) == null ? failureOf(consumer, end).orElse(null) : null;
+        if (failure != null && end.isAbrupt()) {
+            consumer.addAttachment(LOSS, failure);
+            var blame = UnacknowledgedMessages.first(consumer).isPresent() ? Blame.LIKELY : Blame.CERTAIN;
+            failure.with(blame, end.isMqtt()).attachTo(ref);
+            return;
+        }
+        if (failure != null) {
+            chargeAttempt(consumer, ref);
+        }
+        onChargedRelease(consumer, ref, end.isMqtt());
     }
 
     boolean usesCoreApi(ServerConsumer consumer) {
@@ -89,13 +118,13 @@ public final class DeliveryAttemptTracker {
         return ref.getProtocolData(Release.class) == Release.UNREPORTED;
     }
 
-    /** Returns whether a released message is known not to have reached an application. Must be called once for each release. */
-    public static boolean wasOnlyPrefetched(MessageReference ref) {
-        if (isUnreported(ref)) {
-            ref.setProtocolData(Release.class, Release.HANDLED);
-            return false;
+    /** Returns and forgets whether {@link #markUnreported} was called for the message. */
+    public static boolean takeUnreported(MessageReference ref) {
+        var wasUnreported = isUnreported(ref);
+        if (wasUnreported) {
+            ref.setProtocolData(Release.class, null);
         }
-        return ref.getDeliveryCount() == 0;
+        return wasUnreported;
     }
 
     /** Returns the delivery count that the consumer gets to see. Must be called once for each delivery. */
@@ -103,26 +132,14 @@ public final class DeliveryAttemptTracker {
         return count == 1 && RedeliveredFlag.isShown(ref, consumer) && showsFlag.test(consumer) ? 2 : count;
     }
 
-    private boolean countsAsAttempt(ServerConsumer consumer, MessageReference ref, boolean failed) {
-        var tried = consumer.getAttachment(TRIED);
-        if (tried != null) {
-            return tried.equals(ref.getMessageID());
-        }
-        if (isNodeEnding.getAsBoolean() || !isBroken(consumer, failed)) {
-            return false;
-        }
-        chargeAttempt(consumer, ref);
-        return true;
-    }
-
-    private boolean isBroken(ServerConsumer consumer, boolean failed) {
-        return consumer.getProtocolContext() instanceof ProtonServerSenderContext link
-                ? failedAtFirst.test(link)
-                : failed;
+    private Optional<FailureReport> failureOf(ServerConsumer consumer, End end) {
+        var failure = consumer.getProtocolContext() instanceof ProtonServerSenderContext link
+                ? linkFailures.apply(link)
+                : Optional.ofNullable(end.isTried() ? new FailureReport(Kind.CONNECTION_LOST, null) : null);
+        return failure.filter(_ -> !isStopping.test(end.transport()));
     }
 
     private enum Release {
-        UNREPORTED,
-        HANDLED
+        UNREPORTED
     }
 }

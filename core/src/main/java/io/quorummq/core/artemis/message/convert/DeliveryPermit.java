@@ -21,6 +21,14 @@ public interface DeliveryPermit {
         return !consumer.isBrowseOnly() && consumer.getQueue() instanceof Source queue ? queue.seen() : UNLIMITED;
     }
 
+    /** Returns whether the consumer's permit and its queue's retries {@linkplain #admits admit} the message. */
+    static boolean allows(ServerConsumer consumer, MessageReference ref) {
+        return of(consumer).admits(ref)
+                && (consumer.isBrowseOnly()
+                        || !(consumer.getQueue() instanceof Source queue)
+                        || queue.offer(consumer, ref));
+    }
+
     /** Stops or resumes the deliveries to a consumer. The caller must hold the queue's monitor. */
     static void withhold(ServerConsumer consumer, boolean isWithheld) {
         consumer.addAttachment(ATTACHMENT, isWithheld ? WITHHELD : false);
@@ -41,6 +49,9 @@ public interface DeliveryPermit {
     /** A queue whose deliveries need a permit. */
     interface Source {
         DeliveryPermit seen();
+
+        /** Returns false if the consumer must first settle a message that it holds. */
+        boolean offer(ServerConsumer consumer, MessageReference ref);
     }
 
     /** A permit that holds nothing back for later. */

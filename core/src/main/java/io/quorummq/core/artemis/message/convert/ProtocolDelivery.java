@@ -10,9 +10,9 @@ public interface ProtocolDelivery {
     /**
      * Adapts a converted message without changing the stored one. An exception marks it as unconvertible.
      *
-     * @param isFlagged whether it is shown with more deliveries than it has had, because of its {@link RedeliveredFlag}
+     * @param isRedelivery whether it is shown as redelivered
      */
-    default Message adapt(Message stored, Message converted, ServerConsumer consumer, boolean isFlagged) {
+    default Message adapt(Message stored, Message converted, ServerConsumer consumer, boolean isRedelivery) {
         return converted;
     }
 

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.tenant.SendRateLimits;
 import io.quorummq.core.memory.MemoryBudget;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -31,6 +32,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
     private final ResourceLimitEngine limits;
     private final Semaphore busyConnections;
     private final SendPolicy policy;
+    private final InstantSource clock;
 
     /**
      * Creates the plugin.
@@ -45,7 +47,9 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             SendPolicy policy,
             RemoteEngine remote,
             ResourceLimitEngine limits,
-            MemoryBudget budget) {
+            MemoryBudget budget,
+            InstantSource clock) {
+        this.clock = clock;
         this.remote = remote;
         this.limits = limits;
         this.busyConnections = FrameBufferSizer.busyConnections(budget);
@@ -62,7 +66,7 @@ public final class AmqpConnectionPlugin implements ActiveMQServerConnectionPlugi
             ValidatingFrameDecoder.install(context.getHandler().getTransport());
             context.addEventHandler(new LinkSelectorRewriter());
             var steps = new BlockingSteps(context);
-            context.addEventHandler(new DrainingSenderInstaller(amqp, refusals, remote, steps));
+            context.addEventHandler(new DrainingSenderInstaller(amqp, refusals, remote, steps, clock));
             context.addEventHandler(
                     new LinkRoutingHandler(context, address -> rates.apply(connection, address), policy, remote));
             context.addEventHandler(new CoordinatorInstaller(context));

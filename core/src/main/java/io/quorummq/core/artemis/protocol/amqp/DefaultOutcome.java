@@ -48,7 +48,7 @@ final class DefaultOutcome {
     }
 
     /** Proton offers no way to set the remote state, and Artemis takes the outcome only from there. */
-    private static Delivery settledWith(Delivery delivery, DeliveryState outcome) {
+    static Delivery settledWith(Delivery delivery, DeliveryState outcome) {
         return Proxies.of(Delivery.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "getRemoteState" -> outcome;
             case "remotelySettled" -> true;

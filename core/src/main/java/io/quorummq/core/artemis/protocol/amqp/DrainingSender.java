@@ -5,11 +5,15 @@ import io.quorummq.core.artemis.feature.remote.RemoteConsumer;
 import io.quorummq.core.artemis.message.convert.ConvertedMessageReference;
 import io.quorummq.core.artemis.message.convert.DeliveryMemory;
 import io.quorummq.core.artemis.message.convert.DeliveryPermit;
+import io.quorummq.core.artemis.message.convert.FailureReport;
 import io.quorummq.core.artemis.message.convert.PagedPull;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.artemis.message.convert.RedeliveredReference;
+import io.quorummq.core.artemis.queue.QueueRetries;
+import io.quorummq.core.message.DeliveryFailure.Kind;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.Message;
@@ -73,6 +77,7 @@ final class DrainingSender extends ProtonServerSenderContext {
             Sender sender,
             AMQPSessionContext session,
             BiConsumer<ServerConsumer, MessageReference> refusals,
+            InstantSource clock,
             @Nullable SuspendingController controller) {
         super(
                 connection,
@@ -83,7 +88,7 @@ final class DrainingSender extends ProtonServerSenderContext {
         this.suspending = controller;
         this.refusals = refusals;
         this.acks = new SettledAckBatcher(connection, session.getSessionSPI());
-        this.qpid = new QpidJmsOutcomes(sender);
+        this.qpid = new QpidJmsOutcomes(sender, clock);
     }
 
     @Override
@@ -116,14 +121,15 @@ final class DrainingSender extends ProtonServerSenderContext {
     @Override
     public void onMessage(Delivery updated) throws ActiveMQAMQPException {
         var delivery = DefaultOutcome.applyIfSettled(updated);
-        var state = delivery.getRemoteState();
         if (!isClosed() && delivery.getContext() instanceof MessageReference shown) {
-            qpid.inspect(delivery, shown);
-            if (isRejection(state) && qpid.mayRejectForFlag(shown)) {
+            delivery = qpid.interpret(delivery, shown);
+            if (isRejection(delivery.getRemoteState()) && qpid.mayRejectForFlag(shown)) {
                 redeliverWithoutFlag(delivery, shown);
                 return;
             }
+            report(delivery.getRemoteState(), shown);
         }
+        var state = delivery.getRemoteState();
         if (state instanceof TransactionalState && delivery.getContext() instanceof MessageReference shown) {
             delivery.setContext(RedeliveredReference.stored(shown)); // A rollback finds the delivery by this reference.
         }
@@ -139,6 +145,19 @@ final class DrainingSender extends ProtonServerSenderContext {
             acks.commit();
         }
         super.onMessage(delivery);
+    }
+
+    private void report(@Nullable DeliveryState state, MessageReference shown) {
+        if (state instanceof Rejected rejected) {
+            var ref = RedeliveredReference.stored(shown);
+            new FailureReport(
+                            isRetried(state) ? Kind.FAILED : Kind.REJECTED,
+                            LinkFailurePolicy.textOf(rejected.getError()))
+                    .attachTo(ref);
+            QueueRetries.onRejection(ref, getBrokerConsumer());
+        } else if (state instanceof Modified modified && Boolean.TRUE.equals(modified.getDeliveryFailed())) {
+            new FailureReport(Kind.FAILED, null).attachTo(RedeliveredReference.stored(shown));
+        }
     }
 
     /** Releases a rejected message without counting an attempt. A second rejection cannot be due to the flag, and takes effect. */

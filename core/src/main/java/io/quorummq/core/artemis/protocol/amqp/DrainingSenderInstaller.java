@@ -7,6 +7,7 @@ import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPF
 
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
 import io.quorummq.core.artemis.feature.remote.RemoteNames;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ import org.apache.qpid.proton.engine.Sender;
 final class DrainingSenderInstaller implements EventHandler {
     private final RemoteEngine remote;
     private final BlockingSteps steps;
+    private final InstantSource clock;
     private final AMQPConnectionContext connection;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
 
@@ -35,7 +37,9 @@ final class DrainingSenderInstaller implements EventHandler {
             ActiveMQProtonRemotingConnection client,
             BiConsumer<ServerConsumer, MessageReference> refusals,
             RemoteEngine remote,
-            BlockingSteps steps) {
+            BlockingSteps steps,
+            InstantSource clock) {
+        this.clock = clock;
         this.steps = steps;
         this.remote = remote;
         this.connection = client.getAmqpConnection();
@@ -60,7 +64,7 @@ final class DrainingSenderInstaller implements EventHandler {
     private Runnable inTwoSteps(Sender sender, RemoteNames others) throws Exception {
         var session = connection.getSessionExtension(sender.getSession());
         var controller = new SuspendingController(session, sender, steps, others);
-        var link = new DrainingSender(connection, sender, session, refusals, controller);
+        var link = new DrainingSender(connection, sender, session, refusals, clock, controller);
         RunnableEx prepare = () -> {
             sender.setSource(sender.getRemoteSource());
             sender.setTarget(sender.getRemoteTarget());
@@ -91,7 +95,8 @@ final class DrainingSenderInstaller implements EventHandler {
         try {
             var opened = connection.getSessionExtension(sender.getSession());
             LinkRoutingHandler.addRequestedRoutingType(sender, opened.getSessionSPI(), Optional.empty());
-            opened.addSender(sender, (session, link) -> new DrainingSender(connection, link, session, refusals, null));
+            opened.addSender(
+                    sender, (session, link) -> new DrainingSender(connection, link, session, refusals, clock, null));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

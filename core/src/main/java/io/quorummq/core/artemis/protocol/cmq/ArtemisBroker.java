@@ -62,6 +62,7 @@ import io.quorummq.core.queue.NonCmqQueue;
 import io.quorummq.core.queue.OutboxFlushResult;
 import io.quorummq.core.queue.OutboxStatus;
 import io.quorummq.core.queue.QualifiedQueue;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
@@ -541,7 +542,18 @@ public final class ArtemisBroker implements Broker {
 
     private void requireStorable(QueueName name, QueueAttributes attributes) {
         names.requireStorable("queueName", name);
-        attributes.deadLetterPolicy().ifPresent(policy -> names.requireStorable("deadLetterQueue", policy.target()));
+        attributes.deadLetterQueue().ifPresent(target -> names.requireStorable("deadLetterQueue", target));
+        var isNew = attributes
+                        .deadLetterPolicy()
+                        .filter(policy -> !policy.isComplete())
+                        .isPresent()
+                || attributes.optional().keySet().stream().anyMatch(QueueAttribute::isBackOff);
+        if (isNew && !context.level().allows(FeatureLevel.RETRY_POLICIES)) {
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "queueName",
+                    name,
+                    "no back-off, and only a dead-letter policy with a queue and a limit, until every node is upgraded");
+        }
     }
 
     private GateQueue sendTarget(QueueRecord queue) {

@@ -17,9 +17,9 @@ record StoredReferences(QueueRecords queues, TopicEngine topics, OutboxEngine ou
     /** Describes a reference of the default tenant to a queue whose address the new tenant would own. */
     Optional<String> conflictWith(TenantName tenant) {
         var ofQueues = queues.stored()
-                .flatMap(queue -> queue.attributes().deadLetterPolicy().stream()
-                        .filter(policy -> wouldPassTo(tenant, policy.target()))
-                        .map(policy -> "the dead-letter queue " + policy.target() + " of queue " + queue.name()));
+                .flatMap(queue -> queue.attributes().deadLetterQueue().stream()
+                        .filter(target -> wouldPassTo(tenant, target))
+                        .map(target -> "the dead-letter queue " + target + " of queue " + queue.name()));
         var ofSubscriptions = topics.all()
                 .flatMap(subscription -> subscription.target().referencedQueue().stream()
                         .filter(queue -> wouldPassTo(tenant, queue))

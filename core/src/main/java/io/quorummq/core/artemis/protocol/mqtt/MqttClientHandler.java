@@ -313,6 +313,9 @@ final class MqttClientHandler extends MQTTProtocolHandler {
     private void detach() throws Exception {
         var current = attachment;
         if (current != null && current.session().isAttachedTo(this)) {
+            if (!hasDisconnected && engine.reportsFailures()) {
+                current.deliveries().onConnectionLost();
+            }
             artemis().stop();
             current.deliveries().discardWaiting();
             current.deliveries().held().release();

@@ -88,6 +88,8 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
     /** Whether a subscription of this connection has had QoS 2. */
     private volatile boolean hasExactlyOnce;
 
+    private volatile boolean isLost;
+
     MqttDeliveryHandler(
             ActiveMQServer server,
             MqttSessionAccessor artemis,
@@ -136,6 +138,17 @@ final class MqttDeliveryHandler extends MQTTSessionCallback implements MqttShard
 
     HeldMessages held() {
         return held;
+    }
+
+    /** Must be called before the consumers close, if the client has not disconnected. */
+    void onConnectionLost() {
+        isLost = true;
+    }
+
+    /** Reports a lost connection as a failure, unless the message may have QoS 2, whose exchange must be completed. */
+    @Override
+    public boolean updateDeliveryCountAfterCancel(ServerConsumer consumer, MessageReference ref, boolean failed) {
+        return isLost && !hasExactlyOnce;
     }
 
     /** Artemis would leave the client connected without its subscription, which a reconnect restores. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.protocol.mqtt;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.feature.outbox.MessageRetainer;
 import io.quorummq.core.artemis.feature.remote.MqttShards;
@@ -189,6 +190,11 @@ public final class MqttEngine implements MessageRetainer, SendStep.Provider, Mqt
     String sessionIdOf(String clientId) {
         var escaped = DoubleColons.escape(clientId);
         return sessions.contains(escaped) || !sessions.contains(clientId) ? escaped : clientId;
+    }
+
+    /** Below the level, the owner on another shard would apply its address settings to a lost connection. */
+    boolean reportsFailures() {
+        return context.level().allows(FeatureLevel.RETRY_POLICIES);
     }
 
     EscapedSlashes slashes() {

@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.protocol.stomp;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
+import io.quorummq.core.artemis.message.convert.FailureReport;
+import io.quorummq.core.message.DeliveryFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -138,6 +140,7 @@ final class StompAckHandler {
         var cancellation = newTransaction();
         for (var ref : refs) {
             consumer.metricsAcknowledge(ref, null);
+            new FailureReport(DeliveryFailure.Kind.FAILED, null).attachTo(ref);
             ref.getQueue().cancel(cancellation, ref);
         }
         if (tx == null) {

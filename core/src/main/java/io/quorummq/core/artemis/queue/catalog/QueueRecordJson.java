@@ -10,6 +10,7 @@ import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.tenant.TenantName;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -41,20 +42,16 @@ final class QueueRecordJson {
         members.put("retention", attributes.retention().toSeconds());
         members.put("rewind", attributes.rewind().toSeconds());
         for (var set : new TreeMap<>(attributes.optional()).entrySet()) {
-            members.put(set.getKey().parameter(), set.getValue());
+            members.put(set.getKey().parameter(), set.getKey().shown(set.getValue()));
         }
         if (attributes.trace()) {
             members.put("trace", true);
         }
-        if (attributes.deadLetterPolicy().isPresent()) {
-            var policy = attributes.deadLetterPolicy().get();
-            members.put("deadLetterQueue", policy.target().value());
-            if (policy instanceof DeadLetterPolicy.ByReceiveCount byCount) {
-                members.put("maxReceiveCount", byCount.maxReceiveCount());
-            } else if (policy instanceof DeadLetterPolicy.ByAge byAge) {
-                members.put("maxTimeToLive", byAge.maxTimeToLive().toSeconds());
-            }
-        }
+        attributes.deadLetterPolicy().ifPresent(policy -> {
+            policy.target().ifPresent(target -> members.put("deadLetterQueue", target.value()));
+            policy.maxReceiveCount().ifPresent(count -> members.put("maxReceiveCount", count));
+            policy.maxAge().ifPresent(age -> members.put("maxTimeToLive", age.toSeconds()));
+        });
         return Json.text(members);
     }
 
@@ -77,7 +74,8 @@ final class QueueRecordJson {
                 Stream.of(QueueAttribute.values())
                         .filter(attribute -> attribute.isOptional() && fields.containsKey(attribute.parameter()))
                         .collect(Collectors.toMap(
-                                Function.identity(), attribute -> number(fields, attribute.parameter()))));
+                                Function.identity(),
+                                attribute -> attribute.valueOf(new BigDecimal(fields.get(attribute.parameter()))))));
         return new QueueRecord(
                 name,
                 id,
@@ -88,15 +86,16 @@ final class QueueRecordJson {
     }
 
     private static Optional<DeadLetterPolicy> policy(Map<String, String> fields, TenantName tenant) {
-        var target = fields.get("deadLetterQueue");
-        if (target == null) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                fields.containsKey("maxReceiveCount")
-                        ? new DeadLetterPolicy.ByReceiveCount(
-                                new QueueName(tenant, target), Math.toIntExact(number(fields, "maxReceiveCount")))
-                        : new DeadLetterPolicy.ByAge(new QueueName(tenant, target), seconds(fields, "maxTimeToLive")));
+        var target = Optional.ofNullable(fields.get("deadLetterQueue")).map(name -> new QueueName(tenant, name));
+        var count = Stream.ofNullable(fields.get("maxReceiveCount"))
+                .mapToInt(Integer::parseInt)
+                .findFirst();
+        var age = Optional.ofNullable(fields.get("maxTimeToLive"))
+                .map(Long::parseLong)
+                .map(Duration::ofSeconds);
+        return target.isEmpty() && count.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new DeadLetterPolicy(target, count, age));
     }
 
     private static Duration seconds(Map<String, String> fields, String key) {

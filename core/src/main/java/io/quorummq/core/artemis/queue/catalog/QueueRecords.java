@@ -89,9 +89,8 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
                 });
         // The target must not be loaded later under this queue's monitor, which a holder of the post office's may need.
         read.attributes()
-                .deadLetterPolicy()
-                .ifPresent(policy ->
-                        queues.deferred().load(QueueAddress.of(policy.target().withTenant(name.tenant()))));
+                .deadLetterQueue()
+                .ifPresent(target -> queues.deferred().load(QueueAddress.of(target.withTenant(name.tenant()))));
         queue.apply(read);
         return Optional.of(read);
     }

@@ -87,7 +87,8 @@ public final class UnconvertibleMessagePlugin implements UnconvertibleMessageHan
 
     private boolean isDeadLettered(Queue queue, MessageReference ref) {
         var deadLetters = DeadLetters.of(server);
-        return deadLetters.moveDelivered(queue, ref, deadLetters.targets().of(queue), "cannot be converted");
+        return deadLetters.moveDelivered(
+                queue, ref, deadLetters.targets().of(queue), new DeadLetters.Cause("cannot be converted"));
     }
 
     @Override

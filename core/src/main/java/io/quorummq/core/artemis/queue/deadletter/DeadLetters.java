@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.deadletter;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.LogLimiter;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.message.MessageEncoding;
@@ -20,6 +21,7 @@ import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.DeadLetterEvent;
+import io.quorummq.core.message.DeliveryFailure;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.trace.TraceStage;
 import java.time.Duration;
@@ -55,6 +57,7 @@ public final class DeadLetters {
     private final ActiveMQServer server;
     private final DeadLetterTargets targets;
     private final InstantSource clock;
+    private final FeatureLevel level;
     private final LogLimiter warnings;
     private final RecentSends ofForwardedSends = new RecentSends();
 
@@ -63,7 +66,19 @@ public final class DeadLetters {
         DeadLetters deadLetters();
     }
 
-    public DeadLetters(ActiveMQServer server, TenantResolver owners, InstantSource clock) {
+    /** Why a message is dead-lettered, and how its last attempt has failed if that is the reason. */
+    public record Cause(String reason, Optional<DeliveryFailure> lastFailure) {
+        public Cause(String reason) {
+            this(reason, Optional.empty());
+        }
+
+        public static Cause exhausted(MessageReference ref, Optional<DeliveryFailure> lastFailure) {
+            return new Cause("received " + ref.getDeliveryCount() + " times", lastFailure);
+        }
+    }
+
+    public DeadLetters(ActiveMQServer server, TenantResolver owners, InstantSource clock, FeatureLevel level) {
+        this.level = level;
         this.server = server;
         this.targets = new DeadLetterTargets(server, owners);
         this.clock = clock;
@@ -83,23 +98,18 @@ public final class DeadLetters {
         return ofForwardedSends;
     }
 
-    /** Returns the reason for a message that was delivered too often. */
-    public static String exhausted(MessageReference ref) {
-        return "received " + ref.getDeliveryCount() + " times";
-    }
-
     /**
      * Moves a message out of its queue. The dead letter, the acknowledgement and the end of the lease are one transaction.
      *
      * @param delivering whether the queue counts the message as being delivered to a JMS or AMQP consumer
      * @return false if the target has not stored the message, so that the caller must return it to its queue
      */
-    public boolean move(Queue from, MessageReference ref, Target target, String reason, boolean delivering)
+    public boolean move(Queue from, MessageReference ref, Target target, Cause cause, boolean delivering)
             throws Exception {
         var tx = new TransactionImpl(server.getStorageManager());
         Attempt attempt;
         try {
-            attempt = store(from, ref.getMessage(), ref.getDeliveryCount(), target, reason, tx);
+            attempt = store(from, ref.getMessage(), ref.getDeliveryCount(), target, cause, tx);
         } catch (Exception e) {
             tx.rollback();
             throw e;
@@ -108,7 +118,10 @@ public final class DeadLetters {
             tx.rollback();
             return false;
         }
-        acknowledge(from, ref, target, reason, delivering, tx);
+        var failure = cause.lastFailure()
+                .map(last -> "; last failure: " + last.describe())
+                .orElse("");
+        acknowledge(from, ref, target, cause.reason() + failure, delivering, tx);
         tx.commit();
         var hasOwnQueue =
                 target.isConfigured() && targets.settingsOf(from.getAddress()).isAutoCreateDeadLetterResources();
@@ -122,9 +135,9 @@ public final class DeadLetters {
      * Works like {@link #move} for a message that a consumer has given up, if there is a target. Failures are logged: the
      * caller may be a rollback, so an exception would leave the message in no queue.
      */
-    public boolean moveDelivered(Queue from, MessageReference ref, Optional<Target> target, String reason) {
+    public boolean moveDelivered(Queue from, MessageReference ref, Optional<Target> target, Cause cause) {
         try {
-            return target.isPresent() && move(from, ref, target.get(), reason, true);
+            return target.isPresent() && move(from, ref, target.get(), cause, true);
         } catch (Exception e) {
             LOG.error(
                     "Queue {}: failed to dead-letter message {}. It stays in the queue.",
@@ -139,7 +152,7 @@ public final class DeadLetters {
     public PendingMove moveForAdministrator(Queue from, MessageReference ref, Target target, Transaction tx)
             throws Exception {
         var reason = "by an administrator";
-        var attempt = store(from, ref.getMessage(), ref.getDeliveryCount(), target, reason, tx);
+        var attempt = store(from, ref.getMessage(), ref.getDeliveryCount(), target, new Cause(reason), tx);
         return new PendingMove(attempt.outcome(), MessageEnd.DEAD_LETTERED, () -> {
             acknowledge(from, ref, target, reason, true, tx);
             reportMove(ref, target, attempt, tx);
@@ -171,7 +184,7 @@ public final class DeadLetters {
             throws Exception {
         var target = targets.of(queue);
         return target.isPresent()
-                && store(queue, message, 0, target.get(), reason, tx).isStored();
+                && store(queue, message, 0, target.get(), new Cause(reason), tx).isStored();
     }
 
     private record Attempt(Message letter, RoutingOutcome outcome) {
@@ -181,13 +194,14 @@ public final class DeadLetters {
     }
 
     private Attempt store(
-            Queue from, Message message, int deliveries, Target target, String reason, @Nullable Transaction tx)
+            Queue from, Message message, int deliveries, Target target, Cause cause, @Nullable Transaction tx)
             throws Exception {
         var type = target.isConfigured() ? null : RoutingType.ANYCAST;
         Callable<Message> letters = () -> {
             var copy = MessageCopier.copyForMove(
                     message, server.getStorageManager().generateID());
-            record(message, copy, new DeadLetter(from.getName().toString(), reason), deliveries);
+            var failure = cause.lastFailure().filter(_ -> level.allows(FeatureLevel.RETRY_POLICIES));
+            record(message, copy, new DeadLetter(from.getName().toString(), cause.reason(), failure), deliveries);
             copy.referenceOriginalMessage(message, from.getName());
             return address(copy, target.address(), type);
         };
@@ -284,6 +298,7 @@ public final class DeadLetters {
     private void record(Message original, Message letter, DeadLetter cause, int deliveries) {
         DeadLetterHistory.add(original, letter, new DeadLetterEvent(clock.millis(), cause, deliveries));
         MessageMapper.setDeadLetterReason(letter, cause.reason());
+        DeadLetterHistory.setLastFailure(letter, cause.lastFailure());
     }
 
     private Message address(Message letter, SimpleString target, @Nullable RoutingType type) throws Exception {

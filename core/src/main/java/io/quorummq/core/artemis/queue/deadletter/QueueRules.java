@@ -27,6 +27,7 @@ public final class QueueRules {
     private final TenantUsage tenant;
     private final RateLimiter rate = new RateLimiter(this::limit, this::throttled, System::nanoTime);
     private volatile @Nullable QueueRecord record;
+    private volatile int maxReceiveCount;
 
     public QueueRules(TenantUsage tenant) {
         this.tenant = tenant;
@@ -62,39 +63,31 @@ public final class QueueRules {
 
     public void record(QueueRecord newRecord) {
         record = newRecord;
+        maxReceiveCount =
+                policy().map(policy -> policy.maxReceiveCount().orElse(0)).orElse(0);
     }
 
     /**
      * Returns the attributes that apply to producers and consumers of all protocols, or empty if the queue is not
      * governed.
      */
-    Optional<QueueAttributes> governing() {
+    public Optional<QueueAttributes> governing() {
         return record().filter(QueueRecord::governed).map(QueueRecord::attributes);
     }
 
-    /** Returns the dead-letter address for the message if it has reached the maximum receive count. */
-    public Optional<SimpleString> deadLetterByCount(MessageReference ref) {
-        return policy(DeadLetterPolicy.ByReceiveCount.class)
-                .filter(policy -> ref.getDeliveryCount() >= policy.maxReceiveCount())
-                .map(QueueRules::target);
-    }
-
-    /**
-     * Returns whether the CMQ receive count decides on dead-lettering, instead of the delivery attempts configured in
-     * {@code broker.xml}.
-     */
-    public boolean countsReceives() {
-        return policy(DeadLetterPolicy.ByReceiveCount.class).isPresent();
+    /** Returns the queue's own limit on attempts, or 0 if it has none. */
+    public int maxReceiveCount() {
+        return maxReceiveCount;
     }
 
     /** Returns the dead-letter address for messages that exceed the maximum age, if there is one. */
     public Optional<SimpleString> deadLetterByAge() {
-        return policy(DeadLetterPolicy.ByAge.class).map(QueueRules::target);
+        return policy().flatMap(DeadLetterPolicy::maxAge).flatMap(_ -> deadLetterTarget());
     }
 
-    /** Returns the target of the queue's CMQ dead-letter policy, regardless of the policy's type. */
+    /** Returns the address of the queue that the dead-letter policy names. */
     public Optional<SimpleString> deadLetterTarget() {
-        return policy(DeadLetterPolicy.class).map(QueueRules::target);
+        return policy().flatMap(DeadLetterPolicy::target).map(QueueAddress::of);
     }
 
     /** Returns whether the queue has a maximum message age. */
@@ -135,14 +128,7 @@ public final class QueueRules {
         return known != null && known.attributes().trace();
     }
 
-    private <P extends DeadLetterPolicy> Optional<P> policy(Class<P> kind) {
-        return governing()
-                .flatMap(QueueAttributes::deadLetterPolicy)
-                .filter(kind::isInstance)
-                .map(kind::cast);
-    }
-
-    private static SimpleString target(DeadLetterPolicy policy) {
-        return QueueAddress.of(policy.target());
+    private Optional<DeadLetterPolicy> policy() {
+        return governing().flatMap(QueueAttributes::deadLetterPolicy);
     }
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.gate;
 
-import io.quorummq.core.artemis.queue.deadletter.QueueRules;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.thread.DeadlineTimer;
 import io.quorummq.core.visibility.VisibilityTable;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -32,7 +32,7 @@ public final class VisibilityGate {
 
     private final Queue queue;
     private final VisibilityTable<MessageReference> table;
-    private final QueueRules rules;
+    private final Predicate<MessageReference> awaitsOutcome;
     private final QueuePositionJournal positions;
     private final InstantSource clock;
     private final DeadlineTimer alarm;
@@ -43,18 +43,19 @@ public final class VisibilityGate {
     /**
      * Creates the gate of a queue.
      *
+     * @param awaitsOutcome whether the end of its lease may require a message to be dead-lettered or to back off
      * @param alarm wakes the queue to release messages that have become visible
      */
     public VisibilityGate(
             Queue queue,
             VisibilityTable<MessageReference> table,
-            QueueRules rules,
+            Predicate<MessageReference> awaitsOutcome,
             QueuePositionJournal positions,
             InstantSource clock,
             DeadlineTimer alarm) {
         this.queue = queue;
         this.table = table;
-        this.rules = rules;
+        this.awaitsOutcome = awaitsOutcome;
         this.positions = positions;
         this.clock = clock;
         this.alarm = alarm;
@@ -165,14 +166,12 @@ public final class VisibilityGate {
     }
 
     /**
-     * Hides a message that has reached its maximum receive count and whose last lease expired while it was paged or the
-     * engine was down. Otherwise a JMS or AMQP consumer would receive it again.
+     * Hides a message whose last lease expired while it was paged or the engine was down, until the retry policy has been
+     * applied. Otherwise a JMS or AMQP consumer would receive it again at once.
      */
-    public boolean holdForDeadLettering(MessageReference ref) {
+    public boolean holdForOutcome(MessageReference ref) {
         var id = ref.getMessageID();
-        if (table.isEmpty()
-                || table.lease(id).isEmpty()
-                || rules.deadLetterByCount(ref).isEmpty()) {
+        if (table.isEmpty() || table.lease(id).isEmpty() || !awaitsOutcome.test(ref)) {
             return false;
         }
         var now = now();

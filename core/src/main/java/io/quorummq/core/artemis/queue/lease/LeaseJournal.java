@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.lease;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.visibility.Lease;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.core.journal.IOCompletion;
@@ -25,15 +26,17 @@ public final class LeaseJournal {
     private static final int SIZE = 2 * Byte.BYTES + 5 * Long.BYTES + Integer.BYTES;
 
     private final StorageManager storage;
+    private final FeatureLevel level;
 
-    LeaseJournal(StorageManager storage) {
+    LeaseJournal(StorageManager storage, FeatureLevel level) {
+        this.level = level;
         this.storage = storage;
     }
 
     /** Stores a lease. Set {@code sync} if a caller is waiting for this record to become durable. */
     @SuppressWarnings("try") // The lock is held but not otherwise referenced.
     void store(long queueId, Lease lease, boolean isNew, boolean sync, IOCompletion completion) throws Exception {
-        var stored = new StoredLease(queueId, lease);
+        var stored = new StoredLease(queueId, level.allows(FeatureLevel.RETRY_POLICIES) ? lease : lease.withoutLimit());
         if (isNew) {
             storage.storeMapRecord(lease.recordId(), RECORD_TYPE, Codec.INSTANCE, stored, sync, completion);
             return;
@@ -89,7 +92,8 @@ public final class LeaseJournal {
                         lease.handle(),
                         lease.visibleAt(),
                         lease.receiveCount(),
-                        lease.firstReceived()));
+                        lease.firstReceived(),
+                        lease.limitsAttempts()));
     }
 
     private static void warnIfMissing(long recordId, boolean found) {
@@ -113,7 +117,7 @@ public final class LeaseJournal {
 
         @Override
         public int getEncodeSize(StoredLease stored) {
-            return SIZE;
+            return SIZE + (stored.lease.limitsAttempts() ? Byte.BYTES : 0);
         }
 
         @Override
@@ -127,6 +131,9 @@ public final class LeaseJournal {
             buffer.writeLong(lease.visibleAt());
             buffer.writeInt(lease.receiveCount());
             buffer.writeLong(lease.firstReceived());
+            if (lease.limitsAttempts()) {
+                buffer.writeBoolean(true);
+            }
         }
 
         @Override
@@ -149,7 +156,8 @@ public final class LeaseJournal {
                             buffer.readLong(),
                             buffer.readLong(),
                             buffer.readInt(),
-                            buffer.readLong()));
+                            buffer.readLong(),
+                            buffer.readable() && buffer.readBoolean()));
         }
     }
 }

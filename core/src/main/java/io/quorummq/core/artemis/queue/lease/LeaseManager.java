@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.lease;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.visibility.Lease;
 import io.quorummq.core.visibility.VisibilityTable;
@@ -46,14 +47,19 @@ public final class LeaseManager {
      * @param random the source of receipt handles
      */
     public LeaseManager(
-            Queue queue, VisibilityGate gate, LeaseLimits limits, ActiveMQServer server, RandomGenerator random) {
+            Queue queue,
+            VisibilityGate gate,
+            LeaseLimits limits,
+            ActiveMQServer server,
+            RandomGenerator random,
+            FeatureLevel level) {
         this.queue = queue;
         this.gate = gate;
         this.limits = limits;
         this.server = server;
         this.random = random;
         this.table = gate.table();
-        this.journal = new LeaseJournal(server.getStorageManager());
+        this.journal = new LeaseJournal(server.getStorageManager(), level);
     }
 
     public VisibilityGate gate() {

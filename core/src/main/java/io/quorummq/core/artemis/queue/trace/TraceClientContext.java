@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the name of the client for which the current thread is working, because Artemis does not tell a queue who is
  * sending to it.
  */
-final class TraceClientContext {
+public final class TraceClientContext {
     private static final ThreadLocal<@Nullable Supplier<String>> CURRENT = new ThreadLocal<>();
 
     private TraceClientContext() {}
@@ -30,7 +30,12 @@ final class TraceClientContext {
         return client == null ? "" : client.get();
     }
 
-    static String nameOf(@Nullable ServerSession session) {
+    /** Works like {@link #current}, but computes the name on demand, on any thread. */
+    public static Supplier<String> later() {
+        return Objects.requireNonNullElse(CURRENT.get(), () -> "");
+    }
+
+    public static String nameOf(@Nullable ServerSession session) {
         if (session == null) {
             return "";
         }

@@ -5,9 +5,12 @@ import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.DeadLetterEvent;
+import io.quorummq.core.message.DeliveryFailure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeadLetterHistory {
     private static final SimpleString PROPERTY = SimpleString.of("_AMQ_DEAD_LETTER_HISTORY");
+    private static final SimpleString FAILURE = SimpleString.of("_AMQ_DEAD_LETTER_FAILURE");
+    private static final SimpleString CONSUMER = SimpleString.of("_AMQ_DEAD_LETTER_CONSUMER");
+    private static final SimpleString ERROR = SimpleString.of("_AMQ_DEAD_LETTER_ERROR");
     private static final int EVENTS_MAX = 10;
     private static final int TEXT_LENGTH_MAX = 200;
     private static final Pattern LINE = Pattern.compile("([0-9]{1,18})\t([0-9]{1,9})\t([^\t]{0,201})\t(.{0,201})");
@@ -36,7 +42,10 @@ public final class DeadLetterHistory {
             Message.HDR_ORIG_MESSAGE_ID,
             Message.HDR_ORIG_ROUTING_TYPE,
             Message.HDR_ACTUAL_EXPIRY_TIME,
-            MessageMapper.DEAD_LETTER_REASON);
+            MessageMapper.DEAD_LETTER_REASON,
+            FAILURE,
+            CONSUMER,
+            ERROR);
 
     private DeadLetterHistory() {}
 
@@ -133,14 +142,36 @@ public final class DeadLetterHistory {
             return;
         }
         write(copy, events);
-        for (var mark : MARKS) {
-            if (copy instanceof AMQPMessage amqp) {
-                amqp.removeAnnotation(annotationName(mark));
-                amqp.getExtraProperties().removeProperty(mark);
-            } else {
-                copy.removeProperty(mark);
-            }
+        MARKS.forEach(mark -> remove(copy, mark));
+    }
+
+    private static void remove(Message message, SimpleString mark) {
+        if (message instanceof AMQPMessage amqp) {
+            amqp.removeAnnotation(annotationName(mark));
+            amqp.getExtraProperties().removeProperty(mark);
+        } else {
+            message.removeProperty(mark);
         }
+    }
+
+    /** Replaces what a new dead letter says about the last attempt. It must have a history. */
+    public static void setLastFailure(Message letter, Optional<DeliveryFailure> failure) {
+        List.of(FAILURE, CONSUMER, ERROR).forEach(mark -> remove(letter, mark));
+        failure.ifPresent(last -> Map.of(FAILURE, last.kind().label(), CONSUMER, last.consumer(), ERROR, last.error())
+                .forEach((mark, text) -> {
+                    if (!text.isEmpty()) {
+                        letter.setBrokerProperty(mark, SimpleString.of(text));
+                    }
+                }));
+    }
+
+    static Optional<DeliveryFailure> lastFailure(Message letter) {
+        return DeliveryFailure.Kind.ofLabel(text(letter, FAILURE))
+                .map(kind -> new DeliveryFailure(kind, text(letter, CONSUMER), text(letter, ERROR)));
+    }
+
+    private static String text(Message letter, SimpleString mark) {
+        return Objects.toString(letter.getBrokerProperty(mark), "");
     }
 
     private static void write(Message message, List<DeadLetterEvent> events) {

@@ -133,7 +133,10 @@ public final class MessageMapper {
         var source = isOriginalAddress(message, queue)
                 ? queue.toString()
                 : DeadLetterHistory.lastQueue(message, queue.toString());
-        return Optional.of(new DeadLetter(source, reason != null ? reason.toString() : isExpired ? "expired" : ""));
+        return Optional.of(new DeadLetter(
+                source,
+                reason != null ? reason.toString() : isExpired ? "expired" : "",
+                DeadLetterHistory.lastFailure(message)));
     }
 
     /** Returns whether the queue name equals the message's original address. */

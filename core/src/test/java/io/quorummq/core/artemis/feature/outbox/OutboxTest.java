@@ -237,7 +237,7 @@ final class OutboxTest {
 
     @Test
     void deadLetterForAMissingQueueGoesToTheTenantsQueueAndKeepsItsSource() throws Exception {
-        var policy = new DeadLetterPolicy.ByReceiveCount(new QueueName("far-deleted"), 1);
+        var policy = DeadLetterPolicy.byReceiveCount(new QueueName("far-deleted"), 1);
         shards.source.create("jobs", TestQueueAttributes.deadLetters(policy));
         producers.send(Protocol.CORE, "jobs", "poison");
 

@@ -100,6 +100,10 @@ class DeliveryAttemptCountingTest {
          * @return the name of the message that was being processed
          */
         String workUntilKilled(TestEngine engine) throws Exception {
+            return workUntilKilled(engine, 3);
+        }
+
+        String workUntilKilled(TestEngine engine, int heldMin) throws Exception {
             var gate = gate(engine, queue());
             var given = new CompletableFuture<Message>();
             var killed = new CountDownLatch(1);
@@ -113,7 +117,7 @@ class DeliveryAttemptCountingTest {
                 });
                 connection.start();
                 given.get(20, TimeUnit.SECONDS);
-                await().until(() -> gate.getDeliveringCount() > 2);
+                await().until(() -> gate.getDeliveringCount() >= heldMin);
             }
             await().until(() -> gate.getConsumerCount() == 0 && gate.getDeliveringCount() == 0);
             killed.countDown();
@@ -155,7 +159,7 @@ class DeliveryAttemptCountingTest {
     /** Creates and fills a queue that dead-letters messages after the given number of attempts. */
     private static void fill(TestEngine engine, String queue, int attempts, MessageLocation place, String... first)
             throws Exception {
-        engine.create(queue, TestQueueAttributes.deadLetters(new DeadLetterPolicy.ByReceiveCount(DEAD, attempts)));
+        engine.create(queue, TestQueueAttributes.deadLetters(DeadLetterPolicy.byReceiveCount(DEAD, attempts)));
         if (place == MessageLocation.PAGES) {
             gate(engine, queue).getPagingStore().startPaging();
         }
@@ -185,12 +189,13 @@ class DeliveryAttemptCountingTest {
     void onlyPoisonMessageIsDeadLetteredAfterCrashingItsClients(MessageLocation place) throws Exception {
         try (var engine = engine(place)) {
             for (var client : CrashingClient.all(place)) {
-                fill(engine, client.queue(), ATTEMPTS, place, "poison");
+                fill(engine, client.queue(), 3, place, "poison");
             }
 
-            for (int death = 1; death <= ATTEMPTS; death++) {
+            for (int death = 1; death <= 3; death++) {
                 for (var client : CrashingClient.all(place)) {
-                    assertThat(client.workUntilKilled(engine))
+                    // The last attempt may be delivered alone.
+                    assertThat(client.workUntilKilled(engine, death == 3 ? 1 : 3))
                             .as("%s, death %d", client, death)
                             .isEqualTo("poison");
                 }

@@ -169,7 +169,7 @@ public class AmqpRejectionTest {
         engine.create(
                 "governed",
                 QueueAttributes.DEFAULT.withDeadLetterPolicy(
-                        new DeadLetterPolicy.ByReceiveCount(new QueueName("letters"), 5)));
+                        DeadLetterPolicy.byReceiveCount(new QueueName("letters"), 5)));
         fill(Protocol.CMQ, "governed", "unwanted", "wanted");
 
         rejectFirst("governed", delivery -> delivery.reject("test:unwanted", "not this one"));

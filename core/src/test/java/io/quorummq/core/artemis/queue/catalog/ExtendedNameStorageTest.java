@@ -106,8 +106,7 @@ class ExtendedNameStorageTest {
     }
 
     private static QueueAttributes deadLetteringTo(String target) {
-        return QueueAttributes.DEFAULT.withDeadLetterPolicy(
-                new DeadLetterPolicy.ByReceiveCount(new QueueName(target), 1));
+        return QueueAttributes.DEFAULT.withDeadLetterPolicy(DeadLetterPolicy.byReceiveCount(new QueueName(target), 1));
     }
 
     private void createTenant(String name) {

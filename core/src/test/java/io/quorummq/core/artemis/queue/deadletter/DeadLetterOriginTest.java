@@ -51,8 +51,10 @@ class DeadLetterOriginTest {
     }
 
     private void assertOriginInAllProtocols(String from, String deadLetters) throws Exception {
-        var letter = new DeadLetter(from, "received 2 times");
-        assertThat(engine.counts(deadLetters).deadLetter()).contains(letter);
+        var letter = engine.counts(deadLetters).deadLetter().orElseThrow();
+        assertThat(letter)
+                .extracting(DeadLetter::sourceQueue, DeadLetter::reason)
+                .containsExactly(from, "received 2 times");
 
         var cmq = engine.receiveFrom(deadLetters, 1, Duration.ofSeconds(5)).get(0);
         assertThat(cmq.deadLetter()).contains(letter);
@@ -79,7 +81,7 @@ class DeadLetterOriginTest {
         engine.create(
                 queue,
                 QueueAttributes.DEFAULT.withDeadLetterPolicy(
-                        new DeadLetterPolicy.ByReceiveCount(new QueueName("letters"), 2)));
+                        DeadLetterPolicy.byReceiveCount(new QueueName("letters"), 2)));
         sendAndFail(queue, sender);
 
         assertOriginInAllProtocols(queue, "letters");
@@ -106,7 +108,12 @@ class DeadLetterOriginTest {
 
         var letter = engine.receiveFrom("DLQ", 1, Duration.ofSeconds(5)).get(0);
         engine.delete("DLQ", letter);
-        assertThat(letter.deadLetter()).contains(new DeadLetter("rejecting", "rejected by a consumer"));
+        assertThat(letter.deadLetter().orElseThrow())
+                .extracting(
+                        DeadLetter::sourceQueue,
+                        DeadLetter::reason,
+                        dead -> dead.lastFailure().orElseThrow().error())
+                .containsExactly("rejecting", "rejected by a consumer", "not this one");
     }
 
     private void sendAndFail(String queue, Protocol sender) throws Exception {

@@ -182,7 +182,7 @@ class QueueRulesTest {
     @EnumSource(names = {"CORE", "AMQP"})
     void agedMessageIsDeadLetteredAsNewMessage(Protocol protocol) throws Exception {
         var dead = queue(QueueAttributes.DEFAULT);
-        var queue = queue(TestQueueAttributes.deadLetters(new DeadLetterPolicy.ByAge(new QueueName(dead), AGE)));
+        var queue = queue(TestQueueAttributes.deadLetters(DeadLetterPolicy.byAge(new QueueName(dead), AGE)));
         clients.send(protocol, queue, session -> {
             var message = session.createTextMessage("late");
             message.setStringProperty("mine", "kept");
@@ -201,7 +201,7 @@ class QueueRulesTest {
     @EnumSource(names = {"CORE", "AMQP"})
     void messageRolledBackTooOftenGoesToTheDeadLetterQueue(Protocol protocol) throws Exception {
         var dead = queue(QueueAttributes.DEFAULT);
-        var queue = queue(TestQueueAttributes.deadLetters(new DeadLetterPolicy.ByReceiveCount(new QueueName(dead), 2)));
+        var queue = queue(TestQueueAttributes.deadLetters(DeadLetterPolicy.byReceiveCount(new QueueName(dead), 2)));
         clients.send(protocol, queue, "poison");
         try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                 var consumer = session.createConsumer(session.createQueue(queue))) {
@@ -222,7 +222,7 @@ class QueueRulesTest {
     @EnumSource(names = {"CORE", "AMQP"})
     void largeDeadLetterIsIntact(Protocol protocol) throws Exception {
         var dead = queue(TestQueueAttributes.maxMessageBytes(2 << 20));
-        var queue = queue(TestQueueAttributes.deadLetters(new DeadLetterPolicy.ByReceiveCount(new QueueName(dead), 1)));
+        var queue = queue(TestQueueAttributes.deadLetters(DeadLetterPolicy.byReceiveCount(new QueueName(dead), 1)));
         var body = "größe ".repeat(50_000);
         clients.send(protocol, queue, body);
         try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
@@ -243,7 +243,7 @@ class QueueRulesTest {
     void receivesOverCmqAndRollbacksOverJmsCountTogether(Protocol protocol) throws Exception {
         var dead = queue(QueueAttributes.DEFAULT);
         var queue = "mixed-" + ++queues;
-        var policy = new DeadLetterPolicy.ByReceiveCount(new QueueName(dead), 2);
+        var policy = DeadLetterPolicy.byReceiveCount(new QueueName(dead), 2);
         var standard = QueueAttributes.DEFAULT;
         engine.create(
                 queue,

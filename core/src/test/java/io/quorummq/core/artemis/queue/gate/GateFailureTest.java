@@ -88,7 +88,7 @@ class GateFailureTest {
     void receiveReturnsEmptyWhenAllMessagesAreTooOld(boolean paging) {
         try (var engine = engine(paging)) {
             now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
-            engine.create(visibility(30, new DeadLetterPolicy.ByAge(DEAD, Duration.ZERO)));
+            engine.create(visibility(30, DeadLetterPolicy.byAge(DEAD, Duration.ZERO)));
             for (int i = 0; i < 20; i++) {
                 engine.send("too old");
 
@@ -119,7 +119,7 @@ class GateFailureTest {
     void messageStaysWhenDeadLetterQueueIsFull() throws Exception {
         try (var engine = TestEngine.with(home, REFUSES_WHEN_FULL)) {
             var dead = now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
-            engine.create(visibility(30, new DeadLetterPolicy.ByReceiveCount(DEAD, 1)));
+            engine.create(visibility(30, DeadLetterPolicy.byReceiveCount(DEAD, 1)));
             for (int i = 0; i < 2; i++) {
                 now(engine.broker().send(dead, List.of(new NewMessage(BODY_64K, Duration.ZERO))));
             }
@@ -187,7 +187,7 @@ class GateFailureTest {
     void messageWhoseLastLeaseExpiredDuringOutageIsDeadLettered(boolean paging) {
         try (var engine = engine(paging)) {
             now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
-            engine.create(visibility(1, new DeadLetterPolicy.ByReceiveCount(DEAD, 1)));
+            engine.create(visibility(1, DeadLetterPolicy.byReceiveCount(DEAD, 1)));
             engine.send("poison");
             var received = engine.receive(1).get(0);
 

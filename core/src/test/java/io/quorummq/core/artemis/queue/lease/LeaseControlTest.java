@@ -36,7 +36,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,7 +44,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,8 +119,10 @@ class LeaseControlTest {
         engine.delete("orders", held.get(0));
         assertThat(engine.receiveFrom("DLQ", 16, WAIT))
                 .singleElement()
-                .extracting(Delivery::body, Delivery::deadLetter)
-                .containsExactly("dead", Optional.of(new DeadLetter("orders", "no such customer")));
+                .extracting(
+                        Delivery::body,
+                        letter -> letter.deadLetter().orElseThrow().reason())
+                .containsExactly("dead", "no such customer");
     }
 
     @Test
@@ -155,7 +158,7 @@ class LeaseControlTest {
     void releaseKeepsThePositionAndCountsTowardTheMaximum() {
         start("", Map.of());
         now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
-        engine.create(enabled(QueueAttribute.TRACE, visibility(600, new DeadLetterPolicy.ByReceiveCount(DEAD, 2))));
+        engine.create(enabled(QueueAttribute.TRACE, visibility(600, DeadLetterPolicy.byReceiveCount(DEAD, 2))));
         var waiting = engine.broker().receive(engine.orders(), 1, WAIT, HOUR);
         engine.send("first", "second", "third");
         var first = now(waiting);
@@ -181,7 +184,10 @@ class LeaseControlTest {
                 .extracting(TraceEvent::stage, TraceEvent::client, TraceEvent::detail)
                 .contains(
                         tuple(TraceStage.RETURNED, "", "released"),
-                        tuple(TraceStage.DEAD_LETTERED, "AKIDworker by CMQ", "to dead: bad")));
+                        tuple(
+                                TraceStage.DEAD_LETTERED,
+                                "AKIDworker by CMQ",
+                                "to dead: bad; last failure: rejected (AKIDworker by CMQ)")));
 
         advance(MINUTE.multipliedBy(11));
         assertThat(now(leases().extend(handles(again, 2), HOUR)).invalid())
@@ -231,22 +237,25 @@ class LeaseControlTest {
         advance(MINUTE.multipliedBy(2));
 
         assertThat(receiveNatively("DLQ", 4))
-                .allMatch(
-                        letter -> letter.deadLetter().equals(Optional.of(new DeadLetter("orders", "received 2 times"))))
-                .extracting(Delivery::body)
-                .containsExactlyInAnyOrder("released", "delayed", "distant", "expired");
+                .allMatch(letter -> letter.deadLetter().orElseThrow().reason().equals("received 2 times"))
+                .extracting(letter -> letter.body() + " "
+                        + letter.deadLetter()
+                                .flatMap(DeadLetter::lastFailure)
+                                .orElseThrow()
+                                .kind())
+                .containsExactlyInAnyOrder(
+                        "released FAILED", "delayed FAILED", "distant FAILED", "expired LEASE_EXPIRED");
         await().until(() -> engine.gate().getMessageCount() == 0);
     }
 
     @Test
-    void maxDeliveryAttemptsSparesDeadLettersAndQueuesWithAPolicy() {
+    void maxDeliveryAttemptsSparesDeadLettersAndQueuesWithTheirOwnLimit() {
         start(TWO_ATTEMPTS, Map.of());
         now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
         now(engine.broker()
-                .create(new QueueName("counted"), visibility(600, new DeadLetterPolicy.ByReceiveCount(DEAD, 9))));
-        now(engine.broker().create(new QueueName("aging"), visibility(600, new DeadLetterPolicy.ByAge(DEAD, HOUR))));
+                .create(new QueueName("counted"), visibility(600, DeadLetterPolicy.byReceiveCount(DEAD, 9))));
 
-        for (var queue : List.of("DLQ", "counted", "aging")) {
+        for (var queue : List.of("DLQ", "counted")) {
             engine.sendTo(queue, "stays", Duration.ZERO);
             failNatively(queue);
             failNatively(queue);
@@ -256,7 +265,7 @@ class LeaseControlTest {
     }
 
     @Test
-    void groupContinuesAfterTheLastAttemptWhichIsNeitherOfCmqNorInterruptedByARestart() {
+    void groupContinuesAfterTheLastAttemptWhichIsNotOfCmqButMaySpanARestart() {
         start(TWO_ATTEMPTS, Map.of());
         engine.create(enabled(QueueAttribute.ORDERED_GROUPS, visibility(600)));
         var group = MessageMetadata.builder().groupId("a").build();
@@ -269,7 +278,6 @@ class LeaseControlTest {
         receiveNatively("orders", 1);
         engine.restart();
         advance(HOUR.plus(MINUTE));
-        assertThat(failNatively("orders").receiveCount()).isEqualTo(4);
 
         assertThat(engine.take("DLQ", 1)).containsExactly("first");
         assertThat(receive(1)).extracting(Delivery::body).containsExactly("second");
@@ -395,6 +403,43 @@ class LeaseControlTest {
         assertThat(now(leases().extend(handles(held, 0, 1), HOUR)).invalid()).hasSize(2);
         advance(HOUR);
         assertThat(receive(2)).extracting(Delivery::receiveCount).containsOnly(2);
+    }
+
+    @Test
+    void pausesThatExceedTheDelayMemoryCountAsLeasedAndApplyOnce() throws Exception {
+        start("<redelivery-delay>3600000</redelivery-delay>", Map.of("delayed-bytes-max", "100"));
+        engine.create(visibility(60));
+        for (var id = 0; id < 2; id++) {
+            var server = engine.server();
+            var message = new CoreMessage(server.getStorageManager().generateID(), 100);
+            server.getPostOffice().route(message.setAddress("orders").setDurable(false), false);
+        }
+        receive(2);
+
+        advance(MINUTE.multipliedBy(2));
+
+        assertThat(engine.counts("orders"))
+                .extracting(QueueCounts::leased, QueueCounts::delayed)
+                .containsExactly(1L, 1L);
+        advance(HOUR);
+        assertThat(receive(2)).extracting(Delivery::receiveCount).containsOnly(2);
+    }
+
+    @Test
+    void exhaustedMessageThatCannotLeaveStillPauses() {
+        start(TWO_ATTEMPTS + "<redelivery-delay>60000</redelivery-delay>", Map.of());
+        engine.server()
+                .getAddressSettingsRepository()
+                .addMatch("orders", new AddressSettings().setDeadLetterAddress(SimpleString.of("orders")));
+        engine.create(visibility(600));
+        engine.send("poison");
+
+        for (var attempt = 0; attempt < 3; attempt++) {
+            assertThat(now(leases().release(handles(receive(1), 0), null))).isEmpty();
+
+            assertThat(engine.counts("orders").delayed()).isOne();
+            advance(MINUTE.multipliedBy(2));
+        }
     }
 
     private static QueueAttributes enabled(QueueAttribute flag, QueueAttributes attributes) {

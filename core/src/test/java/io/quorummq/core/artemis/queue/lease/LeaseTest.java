@@ -99,7 +99,7 @@ class LeaseTest {
     void messageReceivedTooOftenGoesToTheDeadLetterQueue(boolean paging) {
         try (var engine = engine(paging)) {
             var dead = now(engine.broker().create(new QueueName("dead"), QueueAttributes.DEFAULT));
-            engine.create(visibility(1, new DeadLetterPolicy.ByReceiveCount(dead.name(), 2)));
+            engine.create(visibility(1, DeadLetterPolicy.byReceiveCount(dead.name(), 2)));
             engine.send("poison");
 
             assertThat(engine.receive(1)).hasSize(1);

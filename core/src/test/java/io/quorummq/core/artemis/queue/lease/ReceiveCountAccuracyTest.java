@@ -45,7 +45,7 @@ class ReceiveCountAccuracyTest {
     void messageWhoseLastLeaseExpiredDuringOutageIsNotRedelivered(boolean paging) throws Exception {
         try (var engine = engine(paging)) {
             now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
-            engine.create(visibility(1, new DeadLetterPolicy.ByReceiveCount(DEAD, 1)));
+            engine.create(visibility(1, DeadLetterPolicy.byReceiveCount(DEAD, 1)));
             engine.send("poison", "fresh");
             var received = engine.receive(1).get(0);
 
@@ -69,7 +69,7 @@ class ReceiveCountAccuracyTest {
     void messageStaysAfterRestartWhenDeadLetterQueueIsDeleted(boolean paging) {
         try (var engine = engine(paging)) {
             now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
-            engine.create(visibility(1, new DeadLetterPolicy.ByReceiveCount(DEAD, 1)));
+            engine.create(visibility(1, DeadLetterPolicy.byReceiveCount(DEAD, 1)));
             engine.send("stays");
             var received = engine.receive(1).get(0);
             now(engine.broker().delete(engine.find("dead")));
@@ -117,7 +117,7 @@ class ReceiveCountAccuracyTest {
         var xid = new XidImpl("branch".getBytes(StandardCharsets.UTF_8), 1, "last".getBytes(StandardCharsets.UTF_8));
         try (var engine = engine(paging)) {
             now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
-            engine.create(visibility(1, new DeadLetterPolicy.ByReceiveCount(DEAD, 2)));
+            engine.create(visibility(1, DeadLetterPolicy.byReceiveCount(DEAD, 2)));
             engine.send("poison", "fresh");
             assertThat(engine.receive(1)).hasSize(1);
             await().until(() -> engine.gate().table().leased() == 0);

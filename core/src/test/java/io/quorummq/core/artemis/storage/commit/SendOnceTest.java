@@ -265,8 +265,7 @@ class SendOnceTest {
     void deadLetterGetsNewMessageId() {
         try (var engine = TestEngine.inMemory(home)) {
             engine.create("dead", TestQueueAttributes.visibility(30));
-            engine.create(
-                    TestQueueAttributes.visibility(1, new DeadLetterPolicy.ByReceiveCount(new QueueName("dead"), 1)));
+            engine.create(TestQueueAttributes.visibility(1, DeadLetterPolicy.byReceiveCount(new QueueName("dead"), 1)));
             var first = sendOnce(engine, "id-1", NO_DELAY, "x");
             assertThat(engine.receive(1)).extracting(Delivery::id).isEqualTo(first);
 

@@ -148,6 +148,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorumMQQueuePaused", queue="bills"}', value: 1}
 
+  - name: only a queue whose deliveries mostly fail raises an alert
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_queue_retries_total{job="quorummq", instance="n1", queue="broken"}', values: 0+60x20}
+      - {series: 'quorummq_queue_acknowledged_total{job="quorummq", instance="n1", queue="broken"}', values: 0+30x20}
+      - {series: 'quorummq_queue_retries_total{job="quorummq", instance="n1", queue="flaky"}', values: 0+30x20}
+      - {series: 'quorummq_queue_acknowledged_total{job="quorummq", instance="n1", queue="flaky"}', values: 0+60x20}
+    promql_expr_test:
+      - expr: count by (alertname, queue) (ALERTS{alertstate="firing", queue=~"broken|flaky"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="QuorumMQDeliveriesFailing", queue="broken"}', value: 1}
+
   - name: only a queue that deletes old messages warns before it does
     interval: 1m
     input_series:

@@ -304,6 +304,15 @@ groups:
         annotations:
           summary: 'Queue {{ $labels.queue }} has been paused for an hour'
           description: 'Run "quorummq queue resume" when its consumers are ready.'
+      - alert: QuorumMQDeliveriesFailing
+        expr: >-
+          sum by (job, queue) (rate(quorummq_queue_retries_total[5m]))
+          > sum by (job, queue) (rate(quorummq_queue_acknowledged_total[5m]))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Most deliveries of {{ $labels.queue }} fail'
+          description: 'Fix its consumers, or run "quorummq queue pause" before the messages have used up their attempts.'
       - alert: QuorumMQDeadLetters
         expr: sum by (job, queue) (increase(quorummq_queue_dead_lettered_total[15m])) > 0
         for: 1m

@@ -195,7 +195,7 @@ public final class DueMessages {
         }
         try {
             var id = MessageMapper.visibleId(ref.getMessage(), ref.getMessageID());
-            delays.postpone(queue, ref, due, 0, 0, id.value());
+            delays.postpone(queue, ref, false, due, 0, 0, id.value());
             return true;
         } catch (Exception e) {
             LOG.error(

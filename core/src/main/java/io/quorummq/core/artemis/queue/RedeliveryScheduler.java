@@ -28,7 +28,7 @@ public final class RedeliveryScheduler {
     /** Implements {@link EngineQueue#scheduleRedelivery}, even for a paged message. */
     boolean schedule(MessageReference ref, long delayMillis) throws Exception {
         if (delayMillis > 0) {
-            if (tryPostpone(ref, delayMillis)) {
+            if (tryPostpone(ref, delayMillis, true)) {
                 return false;
             }
             ref.setScheduledDeliveryTime(context.now() + delayMillis);
@@ -74,8 +74,12 @@ public final class RedeliveryScheduler {
      * fails, the message waits in memory instead, because an exception would leave it in no queue.
      */
     public boolean tryPostpone(MessageReference ref, long delayMillis) {
+        return tryPostpone(ref, delayMillis, false);
+    }
+
+    private boolean tryPostpone(MessageReference ref, long delayMillis, boolean delivering) {
         try {
-            return postponeIfDistant(ref, delayMillis);
+            return postponeIfDistant(ref, delayMillis, delivering);
         } catch (Exception e) {
             LOG.error(
                     "Queue {}: failed to move message {} to a delay bucket. It will wait for"
@@ -87,7 +91,7 @@ public final class RedeliveryScheduler {
         }
     }
 
-    private boolean postponeIfDistant(MessageReference ref, long delayMillis) throws Exception {
+    private boolean postponeIfDistant(MessageReference ref, long delayMillis, boolean delivering) throws Exception {
         var due = context.now() + delayMillis;
         var id = ref.getMessageID();
         if (!ref.isDurable() || new DelayTargets(context).find(queue.getID()).isEmpty() || delays.isNear(due)) {
@@ -103,6 +107,7 @@ public final class RedeliveryScheduler {
         delays.postpone(
                 queue,
                 ref,
+                delivering,
                 due,
                 ref.getDeliveryCount(),
                 firstReceived,

@@ -332,7 +332,14 @@ public final class DelayEngine implements SendStep.Provider {
      * @param firstReceived the time of its first delivery in milliseconds since the epoch, or 0
      * @param shownId the message id that CMQ callers see
      */
-    public void postpone(Queue queue, MessageReference ref, long due, int deliveries, long firstReceived, long shownId)
+    public void postpone(
+            Queue queue,
+            MessageReference ref,
+            boolean delivering,
+            long due,
+            int deliveries,
+            long firstReceived,
+            long shownId)
             throws Exception {
         // The message may have been sent before the queue was purged and committed afterward.
         var cleared = destinations
@@ -341,7 +348,7 @@ public final class DelayEngine implements SendStep.Provider {
                 .orElse(0L);
         var ticket = new DelayTicket(
                 Math.max(ref.getMessageID(), cleared), shownId, due, deliveries, firstReceived, List.of(queue.getID()));
-        mover.postpone(queue, ref, ticket);
+        mover.postpone(queue, ref, delivering, ticket);
     }
 
     /** Moves delayed messages that were stored by a version without buckets into buckets, in the background. */

@@ -331,11 +331,11 @@ final class DelayedMessageMover {
      * Moves a message from its queue to a bucket. This is used when a consumer released the message and its redelivery
      * is far in the future, or when the message belongs behind the queue's paged messages.
      */
-    void postpone(Queue queue, MessageReference ref, DelayTicket ticket) throws Exception {
+    void postpone(Queue queue, MessageReference ref, boolean delivering, DelayTicket ticket) throws Exception {
         var tx = new DelayAwareMirror.Move(storage());
         try {
             storePostponed(ref.getMessage(), ticket, clock.millis(), tx);
-            destinations.postpone(tx, queue, ref, ref.isInDelivery());
+            destinations.postpone(tx, queue, ref, delivering);
         } catch (Exception e) {
             tx.rollback();
             throw e;

@@ -28,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.qpid.protonj2.client.DeliveryState;
@@ -210,6 +211,33 @@ class DeliveryAttemptCountingTest {
             for (var client : CrashingClient.all(place)) {
                 assertNoAttemptsCounted(engine, client.queue());
             }
+        }
+    }
+
+    /** A queue stops reading pages while too many of its messages count as being in delivery. */
+    @ParameterizedTest
+    @EnumSource
+    void messageInALongPauseIsNotInDelivery(MessageLocation place) throws Exception {
+        try (var engine = engine(place)) {
+            var client = new CrashingClient(Protocol.CORE, Session.SESSION_TRANSACTED);
+            fill(engine, client.queue(), ATTEMPTS, place);
+            engine.server()
+                    .getAddressSettingsRepository()
+                    .addMatch(client.queue(), new AddressSettings().setRedeliveryDelay(3_600_000));
+
+            try (var connection = client.connect(engine.port())) {
+                var session = connection.createSession(client.mode());
+                var consumer = session.createConsumer(session.createQueue(client.queue()));
+                connection.start();
+                for (var name : INNOCENT) {
+                    assertThat(consumer.receive(20_000)).as(name).isNotNull();
+                }
+                session.rollback();
+            }
+
+            await().until(() -> engine.counts(client.queue()).delayed() == INNOCENT.size());
+            await().untilAsserted(() -> assertThat(gate(engine, client.queue()).getDeliveringCount())
+                    .isZero());
         }
     }
 

@@ -34,7 +34,7 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
  * harmless, because each send also gets a response of its own, and no packet is sent again. This must be the last interceptor.
  */
 public final class RestoringPackets implements Interceptor, ActiveMQServerSessionPlugin {
-    private static final Duration MARK_WAIT_MAX = Duration.ofSeconds(1);
+    private static final Duration MARK_WAIT_MAX = Duration.ofSeconds(5);
     private static final Duration MARK_PERIOD = Duration.ofMillis(10);
 
     private final Map<ServerSession, Expected> sessions = new ConcurrentHashMap<>();

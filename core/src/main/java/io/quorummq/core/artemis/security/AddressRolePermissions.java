@@ -72,6 +72,8 @@ record AddressRolePermissions(Supplier<ActiveMQServer> server) {
         var name = user.tenant().nameOf(queue.getName().toString());
         return (existing != null && existing.getAddress().equals(queue.getAddress()))
                 || has(user, AddressRole.CONSUME, queue.getName().toString())
+                // A pattern names the client ID as its user writes it.
+                || has(user, AddressRole.CONSUME, queue.getName().toString().replace("\\.", "."))
                 || UUID.isUUID(name)
                 || LIBRARY_NAME.matcher(name).matches()
                 // MQTT and virtual topics append the topic, as do some internal queues.

@@ -502,7 +502,7 @@ public final class SessionSubscriptions {
         return false;
     }
 
-    /** Keeps the unescaped name if permissions depend on it, so that the user can still subscribe. */
+    /** Keeps the unescaped name if a security setting depends on it, so that the user can still subscribe. */
     private void escapeName(QueueConfiguration queue) {
         var escaped = nameOfNewQueue(queue.getName());
         if (escaped.equals(queue.getName())) {
@@ -510,11 +510,7 @@ public final class SessionSubscriptions {
         }
         var topic = session.removePrefix(queue.getAddress());
         var qualified = CompositeAddress.toFullyQualified(topic.toString(), inTenant(queue.getName()));
-        var renamed = QueueConfiguration.of(queue).setName(inTenant(escaped)).setAddress(topic);
-        var security = session.names().security();
-        var user = session.getUsername();
-        if (!server.getSecurityRepository().containsExactMatch(qualified)
-                && (!security.hasAddressRole(user) || security.mayCreate(user, renamed))) {
+        if (!server.getSecurityRepository().containsExactMatch(qualified)) {
             queue.setName(escaped);
         }
     }

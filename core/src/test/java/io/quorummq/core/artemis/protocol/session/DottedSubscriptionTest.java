@@ -204,7 +204,7 @@ final class DottedSubscriptionTest {
 
         subscribe(Library.AMQP, owner, SELECTOR);
 
-        awaitBacklogs(Map.of(oldQueue, 1L, owner.queue(), 0L));
+        awaitBacklogs(Map.of(namesake.queue(), 1L, owner.queue(), 0L));
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.quorummq.cluster.PeerConnector;
 import io.quorummq.config.Port;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.json.Json;
 import io.quorummq.rest.json.JsonValues;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -514,7 +515,7 @@ final class RestApiTest {
     /** Performs a request that must succeed. Apostrophes in the body stand for quotation marks. */
     private static Map<String, Object> call(String request, String body) throws Exception {
         var response = checked(request, body.replace('\'', '"').getBytes(UTF_8)).body();
-        return response.length == 0 ? Map.of() : JsonValues.parse(response);
+        return response.length == 0 ? Map.of() : Json.parse(response);
     }
 
     private static HttpResponse<byte[]> checked(String request, byte[] body, String... headers) throws Exception {
@@ -532,7 +533,7 @@ final class RestApiTest {
         assertThat(response.body().length > 0).isEqualTo(documented.containsKey("content"));
         var schema = at(documented, "content", "application/json", "schema");
         if (schema.containsKey("properties")) {
-            assertMatches(JsonValues.parse(response.body()), schema);
+            assertMatches(Json.parse(response.body()), schema);
         }
         CALLED.add(operation.get("operationId"));
         return response;
@@ -543,6 +544,8 @@ final class RestApiTest {
                 "string",
                 String.class,
                 "integer",
+                Number.class,
+                "number",
                 Number.class,
                 "boolean",
                 Boolean.class,
@@ -556,7 +559,8 @@ final class RestApiTest {
         } else if (value instanceof List<?> elements) {
             elements.forEach(element -> assertMatches(element, at(schema, "items")));
         } else if (value instanceof Map<?, ?> members && schema.containsKey("properties")) {
-            assertThat(Set.<Object>copyOf(members.keySet())).containsAll((List<?>) schema.get("required"));
+            assertThat(Set.<Object>copyOf(members.keySet()))
+                    .containsAll((List<?>) schema.getOrDefault("required", List.of()));
             members.forEach((name, member) -> assertMatches(member, at(schema, "properties", (String) name)));
         }
     }

@@ -68,7 +68,8 @@ final class Worker implements AutoCloseable {
 
     /** The JMS libraries. */
     enum Library {
-        CORE("tcp://%s", ActiveMQConnectionFactory::new),
+        // Each crashed listener keeps a thread, and the global pool has few.
+        CORE("tcp://%s?useGlobalPools=false", ActiveMQConnectionFactory::new),
         QPID("amqp://%s", JmsConnectionFactory::new),
         QPID_WITH_LIMIT("amqp://%s?jms.redeliveryPolicy.maxRedeliveries=2", JmsConnectionFactory::new),
         ADAPTER("quorummq://%s", QuorumMqConnectionFactory::new),
@@ -320,15 +321,18 @@ final class Worker implements AutoCloseable {
         return worker -> {
             var path = "/queues/" + worker.queue;
             var rest = worker.site.rest();
-            for (var message : rest.call("POST", path + "/receive?waitSeconds=5&maxMessages=16&visibilityTimeout=2")
+            var hasCrashed = false;
+            for (var message : rest.call("POST", path + "/receive?waitSeconds=5&maxMessages=16&visibilityTimeout=600")
                     .rows("messages")) {
                 var lease = path + "/leases/" + message.text("receiptHandle");
-                if (worker.process(message.text("body"))) {
+                if (!hasCrashed && worker.process(message.text("body"))) {
                     rest.call("DELETE", lease);
                 } else if (operation != null) {
                     rest.call("POST", lease + operation);
                 } else {
-                    return;
+                    // A lease that is short from the start could also expire on a slow machine.
+                    hasCrashed = true;
+                    rest.call("POST", lease + "/extend?visibilityTimeout=1");
                 }
             }
         };

@@ -4,6 +4,7 @@ package io.quorummq.localcluster;
 import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.file.FileTrees;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.endpoints.ClusterEndpoints;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +76,7 @@ public class ChildCluster<N extends ChildNode> implements AutoCloseable {
         try {
             Files.createDirectories(directory);
             requireEmpty(directory);
-            made.push(() -> delete(directory));
+            made.push(() -> FileTrees.delete(directory));
             creation.run();
             made.push(commands);
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -230,14 +230,6 @@ public class ChildCluster<N extends ChildNode> implements AutoCloseable {
                         "Failed to clean up a cluster resource after the test run; it may have to be removed "
                                 + "manually: {}",
                         e.getMessage());
-            }
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (var files = Files.walk(directory)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
             }
         }
     }

@@ -8,15 +8,12 @@ import io.quorummq.core.credential.SignedRequest.OmittedValues;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** Signs CMQ HTTP requests and verifies their signatures. One instance serves all threads. */
 public final class HttpSignature {
@@ -68,14 +65,7 @@ public final class HttpSignature {
     }
 
     private byte[] signature(String key, String text, SignatureMethod method) {
-        try {
-            var mac = Mac.getInstance(method.parameterValue());
-            mac.init(new SecretKeySpec(key.getBytes(UTF_8), mac.getAlgorithm()));
-            return Base64.getEncoder().encode(mac.doFinal(text.getBytes(UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(
-                    "failed to compute the " + method.parameterValue() + " signature of an HTTP request", e);
-        }
+        return Base64.getEncoder().encode(method.mac(key.getBytes(UTF_8), text));
     }
 
     /** Returns the request's parameters and their signature, URL-encoded for a query string or a form body. */

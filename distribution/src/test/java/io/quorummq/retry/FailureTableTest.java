@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.qpid.protonj2.client.DeliveryState;
@@ -269,6 +270,40 @@ final class FailureTableTest {
             await().until(() -> worker.processed().size() == 4);
 
             assertThat(cluster.deadLetters(queue))
+                    .extracting(letter -> letter.text("body"))
+                    .containsExactly("poison");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "z"})
+    void earlierMessagesOfABatchAreNotDeadLettered(String prefix) throws Exception {
+        var queue = prefix + NUMBERS.incrementAndGet();
+        cluster.create(queue, "maxReceiveCount=2");
+        cluster.send(queue, List.of("1", "2", "poison", "3"));
+
+        try (var worker = new Worker(cluster.site(), queue, Worker.amqpCrashingInBatch(3), "poison"::equals)) {
+            assertThat(awaitDeadLetters(worker, queue))
+                    .extracting(letter -> letter.text("body"))
+                    .containsExactly("poison");
+            await().atMost(Duration.ofSeconds(40))
+                    .until(() -> worker.processed().size() == 3);
+        }
+    }
+
+    @Test
+    void messageThatCrashesItsWorkerSlowlyIsNotMistakenForTheNext() throws Exception {
+        cluster.create("slow", "maxReceiveCount=1");
+        cluster.send("slow", List.of("poison", "1", "2", "3"));
+        Predicate<String> crashesLate = body -> {
+            if (body.equals("poison")) {
+                await().pollDelay(Duration.ofSeconds(3)).until(() -> true);
+            }
+            return body.equals("poison");
+        };
+
+        try (var worker = new Worker(cluster.site(), "slow", Worker.amqpCrashing(), crashesLate)) {
+            assertThat(awaitDeadLetters(worker, "slow"))
                     .extracting(letter -> letter.text("body"))
                     .containsExactly("poison");
         }

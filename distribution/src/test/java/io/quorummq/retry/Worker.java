@@ -208,6 +208,11 @@ final class Worker implements AutoCloseable {
 
     /** Sends its acknowledgements only when it is idle. */
     static Program amqpCrashingWithBufferedAcks() {
+        return amqpCrashingInBatch(0);
+    }
+
+    /** Acknowledges when it has no message to process and at least the given number are processed. */
+    static Program amqpCrashingInBatch(int size) {
         return worker -> {
             try (var client = Client.create();
                     var proxy = new LossyProxy(worker.site.port())) {
@@ -221,7 +226,8 @@ final class Worker implements AutoCloseable {
                         }
                         buffered.add(delivery);
                     }
-                    while (delivery == null && !buffered.isEmpty()) {
+                    var isComplete = delivery == null && buffered.size() >= size;
+                    while (isComplete && !buffered.isEmpty()) {
                         buffered.remove().accept();
                     }
                 }

@@ -30,6 +30,13 @@ public final class UnacknowledgedMessages {
         }
     }
 
+    /** Returns the message that was delivered last, in constant time. */
+    public static Optional<MessageReference> last(ServerConsumer consumer) {
+        synchronized (ArtemisFields.CONSUMER_LOCK.get(consumer)) {
+            return Optional.ofNullable(messages(consumer).peekLast());
+        }
+    }
+
     /** Returns at most the given number of messages, without reading the others. */
     public static List<MessageReference> first(ServerConsumer consumer, int count) {
         synchronized (ArtemisFields.CONSUMER_LOCK.get(consumer)) {

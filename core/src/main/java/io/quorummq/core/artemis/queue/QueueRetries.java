@@ -145,7 +145,7 @@ public final class QueueRetries {
 
     /**
      * Returns how the delivery of a released message has failed, or an empty result if it counts as no attempt. A message that
-     * is only likely to have crashed its consumer keeps its last attempt, in which it is delivered alone.
+     * is only likely to have crashed its consumer keeps its last attempt until {@link Suspects} has proved it.
      */
     Optional<DeliveryFailure> failureOf(MessageReference ref, @Nullable FailureReport report) {
         var hasFailed = ref.getDeliveryCount() > Attempt.of(ref).earlierFailures();
@@ -156,10 +156,13 @@ public final class QueueRetries {
                 && queue.rules.maxReceiveCount() == 0) {
             isExcused = true; // Devices lose their connections often.
         } else if (report != null && report.blame() != Blame.CERTAIN && !queue.isNonDestructive()) {
-            var policy = policy();
-            var isNearEnd = policy.isExhaustedBy(ref.getDeliveryCount() + 1);
-            isExcused = !Suspects.isSuspect(ref) && policy.isExhaustedBy(ref.getDeliveryCount());
-            Suspects.onConsumerLost(ref, isNearEnd);
+            var verdict = Suspects.onConsumerLost(ref);
+            if (verdict == Suspects.Verdict.GUILTY && !hasFailed) {
+                ref.incrementDeliveryCount();
+                hasFailed = true;
+            }
+            isExcused = verdict == Suspects.Verdict.INNOCENT
+                    || (verdict == Suspects.Verdict.UNKNOWN && policy().isExhaustedBy(ref.getDeliveryCount()));
         } else if (hasFailed && (report == null || report.kind() != Kind.CONNECTION_LOST)) {
             Suspects.clear(ref);
         }

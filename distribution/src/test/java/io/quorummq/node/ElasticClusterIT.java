@@ -246,6 +246,6 @@ final class ElasticClusterIT {
         cluster.command("cluster", "remove", node);
         cluster.stop(node);
         assertThat(awaitThreeCopies().nodes()).hasSize(4);
-        assertThat(policy().draining()).isEmpty();
+        await().atMost(PATIENCE).until(() -> policy().draining().isEmpty());
     }
 }

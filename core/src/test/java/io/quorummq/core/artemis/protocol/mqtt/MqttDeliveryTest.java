@@ -23,6 +23,7 @@ import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.MqttTestFixture;
 import io.quorummq.core.artemis.engine.PahoClient;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.testing.RemoteMode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -278,6 +279,8 @@ public final class MqttDeliveryTest {
     @Test
     void retainedValueCannotBeForgedOrConsumedAtItsQueue() throws Exception {
         var name = "$sys.mqtt.retain.guarded";
+        // A core client asks for the queue before it sends, and its own shard does not have it.
+        var rejection = RemoteMode.isOn() ? "is reserved|does not exist" : "is reserved";
         var publisher = mqtt.connect();
         publisher.publish(message("guarded", 1, "genuine").retained(true));
 
@@ -288,8 +291,8 @@ public final class MqttDeliveryTest {
                 var session = connection.createSession();
                 for (var queue : List.of(session.createQueue(name), session.createQueue(name + "::" + name))) {
                     assertThatThrownBy(() -> session.createProducer(queue).send(session.createTextMessage("forged")))
-                            .hasMessageContaining("is reserved");
-                    assertThatThrownBy(() -> session.createConsumer(queue)).hasMessageContaining("is reserved");
+                            .hasMessageFindingMatch(rejection);
+                    assertThatThrownBy(() -> session.createConsumer(queue)).hasMessageFindingMatch(rejection);
                 }
             }
         }

@@ -11,7 +11,7 @@ import java.util.Map;
 public final class MetadataMembers {
     private MetadataMembers() {}
 
-    /** Adds the members, with the reply address named as the given tenant sees it. */
+    /** Adds the members, with the topic and the reply address named as the given tenant sees them. */
     public static void add(MessageMetadata metadata, TenantName tenant, Map<String, Object> members) {
         if (metadata.isEmpty()) {
             return;
@@ -31,6 +31,12 @@ public final class MetadataMembers {
         metadata.contentType().ifPresent(type -> members.put("contentType", type));
         metadata.traceparent().ifPresent(value -> members.put(MessageMetadata.TRACEPARENT, value));
         metadata.tracestate().ifPresent(value -> members.put(MessageMetadata.TRACESTATE, value));
+        var publication = metadata.publication();
+        publication.topic().ifPresent(address -> members.put("topic", tenant.nameOf(address)));
+        publication.routingKey().ifPresent(key -> members.put("routingKey", key));
+        if (!publication.tags().isEmpty()) {
+            members.put("tags", publication.tags());
+        }
         addProperties(metadata.properties(), members);
         if (metadata.omittedCount() > 0) {
             members.put("omittedFields", metadata.omittedCount());

@@ -23,7 +23,7 @@ import org.eclipse.jetty.http.HttpStatus;
 @Path(RestApi.ROOT)
 public final class MessageResource {
     /** The fields that sent, received and browsed messages have in common. */
-    static final Schema FIELDS = Schema.of(
+    private static final Schema SENT_FIELDS = Schema.of(
             text("correlationId"),
             text("replyTo"),
             text("replyToType"),
@@ -36,11 +36,12 @@ public final class MessageResource {
             text("traceparent"),
             text("tracestate"));
 
-    private static final Schema CONTENT = Schema.of(
-                    text("body").as("msgBody").required(), text("bodyEncoding").as("msgBodyEncoding"))
-            .and(FIELDS);
+    /** The fields of received and browsed messages. */
+    static final Schema FIELDS = SENT_FIELDS.and(text("topic"), text("routingKey"), texts("tags"));
 
-    private static final Field MESSAGES = objects("messages", CONTENT.and(integer("ttlSeconds")))
+    private static final Schema BODY = Schema.of(text("body").as("msgBody").required(), text("bodyEncoding").as("msgBodyEncoding"));
+
+    private static final Field MESSAGES = objects("messages", BODY.and(SENT_FIELDS).and(integer("ttlSeconds")))
             .as("msgBody")
             .required();
     private static final Field ID = text("id").as("msgId").required();
@@ -50,7 +51,7 @@ public final class MessageResource {
             Schema.of(integer("waitSeconds").as("pollingWaitSeconds"), integer("visibilityTimeout"));
 
     private static final Schema RECEIVED_MESSAGE = Schema.of(ID)
-            .and(CONTENT)
+            .and(BODY).and(FIELDS)
             .and(
                     text("receiptHandle").required(),
                     integer("receiveCount").as("dequeueCount").required(),

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Maps the metadata of a message to the HTTP headers that accompany a raw body, and back. The metadata has the form of
@@ -62,7 +63,7 @@ public final class MessageHeaders {
         for (var field : Field.values()) {
             var value = members.get(field.member);
             if (value != null && (field != Field.CONTENT_TYPE || mediaType.isEmpty())) {
-                mapping.addText(field, value.toString());
+                mapping.addText(field, textOf(value));
             }
         }
         if (members.get("properties") instanceof Map<?, ?> properties) {
@@ -73,6 +74,12 @@ public final class MessageHeaders {
             mapping.headers.put(OMITTED, String.join(",", mapping.omitted));
         }
         return mapping.headers;
+    }
+
+    private static String textOf(Object value) {
+        return value instanceof List<?> elements
+                ? elements.stream().map(String::valueOf).collect(Collectors.joining(","))
+                : value.toString();
     }
 
     /** Returns the content type among the members if it is a media type that any HTTP program can parse. */
@@ -193,11 +200,15 @@ public final class MessageHeaders {
         PRODUCER_MSG_ID("producerMsgId", "QMQ-Producer-Message-Id"),
         MSG_TYPE("msgType", "QMQ-Type"),
         GROUP_ID("groupId", "QMQ-Group-Id"),
+        TOPIC("topic", "QMQ-Topic"),
+        ROUTING_KEY("routingKey", "QMQ-Routing-Key"),
+        TAGS("tags", "QMQ-Tags"),
 
         /** A content type that is not a valid media type, and which servers could reject in the standard header. */
         CONTENT_TYPE("contentType", "QMQ-Content-Type");
 
-        private static final Set<Field> RECEIVED_ONLY = Set.of(OMITTED_FIELDS, EXPIRE_TIME, PRODUCER_MSG_ID);
+        private static final Set<Field> RECEIVED_ONLY =
+                Set.of(OMITTED_FIELDS, EXPIRE_TIME, PRODUCER_MSG_ID, TOPIC, ROUTING_KEY, TAGS);
 
         private final String member;
         private final String header;

@@ -56,6 +56,9 @@ public interface FeatureLevel {
     /** The level at which a queue has a back-off and parts of a dead-letter policy, and failures are reported and recorded. */
     int RETRY_POLICIES = 7;
 
+    /** The level at which the copy for a subscribed queue records its topic. */
+    int SOURCE_TOPICS = 7;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

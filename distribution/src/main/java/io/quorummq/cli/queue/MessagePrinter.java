@@ -45,6 +45,7 @@ final class MessagePrinter {
                     Instant.ofEpochMilli(event.number("timeMillis")) + " by " + event.text("queueName") + " at attempt "
                             + event.number("attempts") + ": " + event.text("reason"));
         }
+        publication(out, message);
         headers(out, message);
         properties(out, message);
         body(out, message.text("body"), message.text("bodyEncoding"));
@@ -62,6 +63,7 @@ final class MessagePrinter {
         line(out, "source", message.text("deadLetterSourceQueue"));
         line(out, "reason", message.text("deadLetterReason"));
         failure(out, message);
+        publication(out, message);
         headers(out, message);
         properties(out, message);
         body(out, message.text("msgBody"), message.text("msgBodyEncoding"));
@@ -71,6 +73,14 @@ final class MessagePrinter {
         line(out, "failure", message.text("deadLetterFailure"));
         line(out, "consumer", message.text("deadLetterConsumer"));
         line(out, "error", message.text("deadLetterError"));
+    }
+
+    private static void publication(PrintWriter out, ResponseRow message) {
+        line(out, "topic", message.text("topic"));
+        line(out, "routing key", message.text("routingKey"));
+        if (message.members().get("tags") instanceof List<?> tags) {
+            tags.forEach(tag -> line(out, "tag", tag));
+        }
     }
 
     private static void headers(PrintWriter out, ResponseRow message) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiration only in a stored message
  * @param properties the application's properties, which do not include {@code traceparent} and {@code tracestate}
  * @param producerMessageId the JMS or AMQP message id; only in a stored message
+ * @param publication only in a stored message
  * @param omittedCount how many fields and properties of a stored message were left out because of their size
  */
 public record MessageMetadata(
@@ -34,6 +35,7 @@ public record MessageMetadata(
         Optional<String> traceparent,
         Optional<String> tracestate,
         Optional<String> producerMessageId,
+        Publication publication,
         int omittedCount) {
     public static final int PRIORITY_DEFAULT = 4;
     public static final int PRIORITY_MAX = 9;
@@ -72,6 +74,7 @@ public record MessageMetadata(
                 .traceparent(traceparent.orElse(null))
                 .tracestate(tracestate.orElse(null))
                 .producerMessageId(producerMessageId.orElse(null))
+                .publication(publication)
                 .omittedCount(omittedCount);
         properties.forEach(builder::property);
         return builder;
@@ -113,6 +116,7 @@ public record MessageMetadata(
         private @Nullable String traceparent;
         private @Nullable String tracestate;
         private @Nullable String producerMessageId;
+        private Publication publication = Publication.NONE;
         private int omittedCount;
 
         private Builder() {}
@@ -172,6 +176,11 @@ public record MessageMetadata(
             return this;
         }
 
+        public Builder publication(Publication value) {
+            publication = value;
+            return this;
+        }
+
         public Builder omittedCount(int value) {
             omittedCount = value;
             return this;
@@ -196,6 +205,7 @@ public record MessageMetadata(
                     Optional.ofNullable(traceparent),
                     Optional.ofNullable(tracestate),
                     Optional.ofNullable(producerMessageId),
+                    publication,
                     omittedCount);
         }
     }

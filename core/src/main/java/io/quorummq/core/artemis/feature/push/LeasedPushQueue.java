@@ -275,7 +275,7 @@ final class LeasedPushQueue implements PushQueue {
                     var body = MessageBody.of(message);
                     return new PushMessage.Body(body.text(), body.isBase64());
                 },
-                () -> MessageMetadataReader.read(message),
+                () -> MessageMetadataReader.readFields(message),
                 labels.tags(),
                 labels.routingKey(),
                 Instant.ofEpochMilli(published > 0 ? published : lease.firstReceived()),

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.topic;
 
+import io.quorummq.core.message.Publication;
 import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.RoutingKey;
 import java.util.LinkedHashMap;
@@ -13,25 +14,20 @@ import org.apache.activemq.artemis.api.core.Message;
  * The tags and routing key by which subscriptions filter a message. Every protocol sees them as two string properties.
  */
 public record MessageLabels(List<String> tags, Optional<String> routingKey) {
-    /** The property that holds the comma-separated tags. */
-    static final String TAGS = "CMQ_TAGS";
-
-    static final String ROUTING_KEY = "CMQ_ROUTING_KEY";
-
     /** Returns the labels of a message from any protocol. They do not necessarily satisfy CMQ's constraints. */
     public static MessageLabels of(Message message) {
-        var tags = text(message, TAGS);
+        var tags = text(message, Publication.TAGS);
         return new MessageLabels(
-                tags.map(joined -> List.of(joined.split(","))).orElse(List.of()), text(message, ROUTING_KEY));
+                tags.map(Publication::tagsIn).orElse(List.of()), text(message, Publication.ROUTING_KEY));
     }
 
     /** Returns the label properties for a published message. */
     static Map<String, Object> properties(PublishedMessage message) {
         var properties = new LinkedHashMap<String, Object>();
         if (!message.tags().values().isEmpty()) {
-            properties.put(TAGS, String.join(",", message.tags().values()));
+            properties.put(Publication.TAGS, String.join(",", message.tags().values()));
         }
-        message.routingKey().map(RoutingKey::value).ifPresent(key -> properties.put(ROUTING_KEY, key));
+        message.routingKey().map(RoutingKey::value).ifPresent(key -> properties.put(Publication.ROUTING_KEY, key));
         return properties;
     }
 

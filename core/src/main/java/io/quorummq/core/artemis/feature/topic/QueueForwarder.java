@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.topic;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.ForwardMode;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.MessageEncoding;
@@ -10,6 +11,7 @@ import io.quorummq.core.artemis.queue.catalog.SharedAddressRouter;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.queue.send.OversizedMessagePlugin;
+import io.quorummq.core.artemis.storage.message.SourceTopic;
 import io.quorummq.core.artemis.tenant.TenantResolver;
 import io.quorummq.core.message.QueueName;
 import java.util.Optional;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueForwarder implements Divert {
     private final ActiveMQServer server;
     private final TenantResolver owners;
+    private final FeatureLevel level;
     private final SimpleString name;
     private final SimpleString topic;
     private final Filter filter;
@@ -49,6 +52,7 @@ final class QueueForwarder implements Divert {
     QueueForwarder(
             ActiveMQServer server,
             TenantResolver owners,
+            FeatureLevel level,
             SimpleString name,
             SimpleString topic,
             QueueName queue,
@@ -56,6 +60,7 @@ final class QueueForwarder implements Divert {
             SubscriptionBacklog backlog) {
         this.server = server;
         this.owners = owners;
+        this.level = level;
         this.name = name;
         this.topic = topic;
         this.queue = QueueAddress.of(queue);
@@ -131,6 +136,9 @@ final class QueueForwarder implements Divert {
         copy.setAddress(target);
         copy.setRoutingType(RoutingType.ANYCAST);
         copy.removeExtraBytesProperty(Message.HDR_ROUTE_TO_IDS);
+        if (level.allows(FeatureLevel.SOURCE_TOPICS)) {
+            SourceTopic.note(copy, topic);
+        }
         MessageEncoding.update(copy);
         OversizedMessagePlugin.passClaim(message, copy);
         if (isRemote) {

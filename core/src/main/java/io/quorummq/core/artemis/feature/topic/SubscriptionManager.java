@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.CmqResourceIds;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
@@ -46,6 +47,7 @@ final class SubscriptionManager {
     private final ActiveMQServer server;
     private final TopicRecords records;
     private final TenantResolver owners;
+    private final FeatureLevel level;
     private final SubscriptionOwners users;
     private final Map<String, QueueForwarder> forwarders = new ConcurrentHashMap<>();
     private final Map<String, BoundSubscription> bound = new ConcurrentHashMap<>();
@@ -55,10 +57,11 @@ final class SubscriptionManager {
 
     private record BoundSubscription(Subscription subscription, SubscriptionFilterAdapter filter) {}
 
-    SubscriptionManager(ActiveMQServer server, TopicRecords records, TenantResolver owners) {
+    SubscriptionManager(ActiveMQServer server, TopicRecords records, TenantResolver owners, FeatureLevel level) {
         this.server = server;
         this.records = records;
         this.owners = owners;
+        this.level = level;
         this.users = new EngineSubscriptionOwners(server);
     }
 
@@ -199,6 +202,7 @@ final class SubscriptionManager {
         var forwarder = new QueueForwarder(
                 server,
                 owners,
+                level,
                 forwarderName(made.subscription),
                 topic,
                 queue,

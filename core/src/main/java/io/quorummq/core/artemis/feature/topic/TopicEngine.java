@@ -52,7 +52,7 @@ public final class TopicEngine implements SendStep.Provider, QueueDependents, Ac
         var clock = context.clock();
         var records = new TopicRecords(server::getStorageManager, context.unreadableItems());
         this.catalog = new TopicCatalog(server, records, clock, tenants);
-        this.subscriptions = new SubscriptionManager(server, records, tenants.owners());
+        this.subscriptions = new SubscriptionManager(server, records, tenants.owners(), context.level());
         var lookup = new QueueLookup(server, context.queues());
         this.subscribers = new SubscriberValidator(server, subscriptions, lookup, policy, clock);
         this.rules = new PublishRulesPlugin(subscribers, policy.limits());

@@ -130,6 +130,7 @@ final class CoreDeliveryConverter implements DeliveryConverter {
         converted.removeProperty(ClientConsumerImpl.FORCED_DELIVERY_MESSAGE);
         // STOMP and OpenWire consumers would otherwise see this property.
         converted.removeProperty(InternalProperties.ENQUEUED);
+        converted.removeProperty(InternalProperties.TOPIC);
         if (head != null && head.getMessageId() != null) {
             ids.assignSubstituteId(head.getMessageId(), head.getReplyTo() != null, converted);
         }

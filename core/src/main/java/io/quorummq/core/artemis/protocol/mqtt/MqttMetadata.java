@@ -43,7 +43,7 @@ final class MqttMetadata {
         if (session.getVersion() != MQTTVersion.MQTT_5 || MqttFields.isFromMqtt(message)) {
             return packet;
         }
-        var metadata = MessageMetadataReader.read(message);
+        var metadata = MessageMetadataReader.readFields(message);
         if (metadata.isEmpty()) {
             return packet;
         }

@@ -156,7 +156,7 @@ public final class PluginEngine implements SendStep.Provider, MessagePolicyCheck
     private record ClientSource(Message message, long bytesMax) implements CheckedMessage.Source {
         @Override
         public MessageMetadata metadata() {
-            return MessageMetadataReader.read(message);
+            return MessageMetadataReader.readFields(message);
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.artemis.storage.message.SourceTopic;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.thread.OffsetClock;
 import java.time.InstantSource;
@@ -35,6 +36,9 @@ public record ArrivalRules(MessageRouter router, SendLimits limits, InstantSourc
             MessageMapper.stamp(message, clock.millis());
         } else if (routing.root().origin() == Origin.CLIENT && message instanceof ICoreMessage) {
             MessageMapper.removeStamp(message);
+        }
+        if (routing.origin() == Origin.CLIENT && message instanceof ICoreMessage) {
+            SourceTopic.forget(message);
         }
         var isOfProducer = routing.root().origin().source() == Origin.Source.PRODUCER;
         if (isOfProducer

@@ -7,10 +7,13 @@ import io.quorummq.core.artemis.message.convert.MqttFields;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.MessageSize;
 import io.quorummq.core.message.PropertyValue;
+import io.quorummq.core.message.Publication;
 import io.quorummq.core.message.ReplyTo;
 import io.quorummq.core.message.ReservedProperties;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.activemq.artemis.api.core.Message;
@@ -55,6 +58,8 @@ public final class MessageMetadataReader {
     private final MessageMetadata.Builder metadata = MessageMetadata.builder();
     private int bytesLeft = BYTES_MAX;
     private int omittedCount;
+    private @Nullable Object tags;
+    private @Nullable Object routingKey;
 
     private MessageMetadataReader() {}
 
@@ -63,9 +68,19 @@ public final class MessageMetadataReader {
      * addresses include the prefix of their tenant.
      */
     public static MessageMetadata read(Message message) {
+        return read(message, true);
+    }
+
+    /** Works like {@link #read}, but leaves out the {@link Publication}. */
+    public static MessageMetadata readFields(Message message) {
+        return read(message, false);
+    }
+
+    private static MessageMetadata read(Message message, boolean includesPublication) {
         var reader = new MessageMetadataReader();
         try {
-            return reader.readAll(message);
+            var fields = reader.readAll(message);
+            return includesPublication ? reader.withPublication(fields, message) : fields;
         } catch (RuntimeException e) {
             LOG.debug("The metadata of message {} cannot be decoded completely", message.getMessageID(), e);
             return reader.metadata.omittedCount(reader.omittedCount + 1).build();
@@ -92,6 +107,18 @@ public final class MessageMetadataReader {
         return metadata.producerMessageId(text(producerMessageId(message)))
                 .omittedCount(omittedCount)
                 .build();
+    }
+
+    private MessageMetadata withPublication(MessageMetadata fields, Message message) {
+        var topic = SourceTopic.of(message);
+        if (topic == null && routingKey == null && tags == null) {
+            return fields;
+        }
+        var publication = new Publication(
+                Optional.ofNullable(text(topic)),
+                Optional.ofNullable(text(routingKey)),
+                Optional.ofNullable(text(tags)).map(Publication::tagsIn).orElse(List.of()));
+        return metadata.publication(publication).omittedCount(omittedCount).build();
     }
 
     private void readAmqp(AMQPMessage message) {
@@ -121,6 +148,8 @@ public final class MessageMetadataReader {
                 readMqttFields(message, head == null ? new Properties() : head);
                 MqttFields.userProperties(message).forEach(values::putIfAbsent);
             }
+            tags = values.get(Publication.TAGS);
+            routingKey = values.get(Publication.ROUTING_KEY);
             addProperties(values);
         }
     }
@@ -155,6 +184,10 @@ public final class MessageMetadataReader {
             var key = name.toString();
             if (!ReservedProperties.contains(key) && !(isFromStomp && STOMP_FRAME_HEADERS.contains(key))) {
                 properties.put(key, message.getObjectProperty(name));
+            } else if (key.equals(Publication.TAGS)) {
+                tags = message.getObjectProperty(name);
+            } else if (key.equals(Publication.ROUTING_KEY)) {
+                routingKey = message.getObjectProperty(name);
             }
         }
         addProperties(properties);

@@ -41,6 +41,6 @@ function columns(queueName, nowMillis) {
 
 export function Consumers({ queue: { queueName } }) {
   const query = useList("DescribeConsumers", { queueName });
-  return html`<${List} title="Consumers" query=${query} list="consumerList" keyOf=${(row) => row.consumerId}
+  return html`<${List} title="Consumers" query=${query} list="consumerList" keyOf=${(row) => row.consumerId || `${row.user} ${row.remoteAddress}`}
     columns=${columns(queueName, query.data?.timeMillis)} empty="No consumers are connected." />`;
 }

@@ -15,6 +15,9 @@ public interface Caller {
     /** Returns the host that the caller says it used to reach this server, with the port if it gave one. */
     String host();
 
+    /** Returns the IP address from which a receive request has come, or an empty string if it is unknown. */
+    String clientHost();
+
     /** Returns how long the request has already waited for a leader. This time counts toward its polling time. */
     Duration waited();
 

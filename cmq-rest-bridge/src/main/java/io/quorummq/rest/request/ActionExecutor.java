@@ -283,6 +283,11 @@ final class ActionExecutor {
         }
 
         @Override
+        public String clientHost() {
+            return request.clientHost();
+        }
+
+        @Override
         public Duration waited() {
             return request.waited();
         }

@@ -52,6 +52,12 @@ public record AuthenticatedRequest(
     /** The parameter with the offset, limit and stride of a {@link Page.Window}, in a request from a shard. */
     private static final String WINDOW = "Window";
 
+    /** The parameter that the node of a receive request sets. A leader of release 0.5.0 ignores it. */
+    private static final String CLIENT_HOST = "ClientHost";
+
+    /** Fits an IPv6 address with a zone. A node of release 0.5.0 forwards whatever the client has sent. */
+    private static final int CLIENT_HOST_LENGTH_MAX = 64;
+
     /** The authentication parameters, which are not forwarded because other nodes do not need them. */
     private static final Set<String> PROOF = Set.of("Signature", "SignatureMethod", "Timestamp", "Nonce");
 
@@ -81,6 +87,18 @@ public record AuthenticatedRequest(
         var numbers =
                 Stream.of(window.split(",", -1)).mapToInt(Integer::parseInt).toArray();
         return new RequestParams(parameters, Optional.of(new Page.Window(numbers[0], numbers[1], numbers[2])));
+    }
+
+    /** Returns this request with the host of its client. The port is left out, because it changes with every connection. */
+    AuthenticatedRequest from(ClientConnection client) {
+        var address = client.remoteAddress();
+        var more = new HashMap<>(parameters);
+        more.put(CLIENT_HOST, address.substring(0, Math.max(0, address.lastIndexOf(':'))));
+        return new AuthenticatedRequest(id, clientRequestId, action, more, host, waited, isFromShard);
+    }
+
+    String clientHost() {
+        return LineSanitizer.of(parameters.getOrDefault(CLIENT_HOST, ""), CLIENT_HOST_LENGTH_MAX);
     }
 
     /** Returns this request as a shard passes it on to the shard that has its queue or move. */

@@ -11,6 +11,7 @@ import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.queue.ShardLeader;
 import io.quorummq.core.tenant.NameRanges;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Threads;
 import io.quorummq.rest.action.ActionRegistry;
@@ -158,7 +159,10 @@ public final class RequestRouter implements AutoCloseable {
                         .withKind(ErrorKind.UNAVAILABLE);
             }
             return dispatcher
-                    .dispatch(action, request, connection)
+                    .dispatch(
+                            action,
+                            action.traffic() == TrafficClass.RECEIVE ? request.from(connection) : request,
+                            connection)
                     .handle((answer, failure) -> {
                         var answered = answer != null ? answer : errorResponse(id, failure, action.failure());
                         meters.count(action.name(), answered.code(), begun);

@@ -11,6 +11,7 @@ import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.message.Receiver;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.queue.DelayHorizon;
@@ -311,7 +312,7 @@ final class InMemoryBroker implements Broker {
 
     @Override
     public CompletableFuture<List<Delivery>> receive(
-            QueueRecord queue, int max, Duration wait, Duration visibility, boolean limitsAttempts) {
+            QueueRecord queue, int max, Duration wait, Duration visibility, Receiver receiver) {
         synchronized (this) {
             var stored = stored(queue);
             var found = lease(stored, max, visibility);

@@ -11,6 +11,7 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.message.Receiver;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.DelayHorizon;
 import io.quorummq.core.queue.LeaseControl;
@@ -268,7 +269,7 @@ final class MetricsTest {
 
         @Override
         public CompletableFuture<List<Delivery>> receive(
-                QueueRecord queue, int max, Duration wait, Duration visibility, boolean limitsAttempts) {
+                QueueRecord queue, int max, Duration wait, Duration visibility, Receiver receiver) {
             throw new UnsupportedOperationException();
         }
 

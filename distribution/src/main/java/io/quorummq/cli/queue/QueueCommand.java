@@ -209,7 +209,7 @@ public final class QueueCommand extends CmqCommand implements Runnable {
     @Command(
             name = "consumers",
             mixinStandardHelpOptions = true,
-            description = "List a queue's consumers that use JMS, AMQP and other messaging protocols, or close one.")
+            description = "List a queue's consumers and the HTTP clients that hold leases, or close a consumer.")
     int consumers(
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Option(

@@ -96,7 +96,7 @@ public final class MessageParams {
     /** Receives messages with long polling. Fails with 7000/10200 if no message arrived. */
     static CompletionStage<List<Delivery>> receive(CmqQueue queue, int most, RequestParams params, Caller caller) {
         var visibility = LeaseParams.visibilityTimeout(queue, params);
-        return poll(queue, params, caller, wait -> queue.receive(most, wait, visibility));
+        return poll(queue, params, caller, wait -> queue.receive(most, wait, visibility, caller.clientHost()));
     }
 
     /** Long-polls for any kind of result. Fails with 7000/10200 if none arrived. */

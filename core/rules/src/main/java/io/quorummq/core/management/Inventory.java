@@ -112,8 +112,8 @@ public interface Inventory {
             long delivered) {}
 
     /**
-     * A consumer and the number of unacknowledged messages that it holds. The IDs are empty for the consumer that
-     * represents all CMQ callers.
+     * A consumer and the number of unacknowledged messages that it holds. The IDs are empty for a consumer that
+     * represents the HTTP requests of one user and host.
      *
      * @param lastAcknowledged when it last acknowledged or released a message, in milliseconds; 0 if it never has
      */

@@ -15,6 +15,7 @@ import io.quorummq.core.message.MessagePolicyCheck;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.message.Receiver;
 import io.quorummq.core.remote.ForeignQueueNames;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
@@ -261,16 +262,13 @@ public interface Broker {
      *
      * <p>Cancel the future when the caller has disconnected. A message whose lease has not been recorded yet then
      * returns to the queue without counting as received.
-     *
-     * @param limitsAttempts whether {@code max-delivery-attempts} applies when the leases end. A queue's dead-letter
-     *     policy always applies, and replaces that setting.
      */
     CompletableFuture<List<Delivery>> receive(
-            QueueRecord queue, int max, Duration wait, Duration visibility, boolean limitsAttempts);
+            QueueRecord queue, int max, Duration wait, Duration visibility, Receiver receiver);
 
     /** Receives messages as CMQ does, so that only the queue's policy limits their attempts. */
     default CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait, Duration visibility) {
-        return receive(queue, max, wait, visibility, false);
+        return receive(queue, max, wait, visibility, Receiver.UNKNOWN);
     }
 
     /** Receives messages with the queue's own visibility timeout. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
+import io.quorummq.core.message.Receiver;
+import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.Permission;
@@ -256,15 +258,16 @@ public final class CmqQueue {
      * Leases up to {@code max} messages for the visibility timeout, waiting up to {@code wait} for the first one, and
      * completes with an empty list if there was none. Cancel the future when the caller no longer waits for it.
      */
-    public CompletableFuture<List<Delivery>> receive(int max, Duration wait, Duration visibility) {
+    public CompletableFuture<List<Delivery>> receive(int max, Duration wait, Duration visibility, String host) {
         queues.require(broker, Permission.RECEIVE, queue.name());
         limits().checkBatchSize("numOfMsg", max);
-        return broker.receive(queue, max, wait, visibility, queues.isNativeRequest());
+        var receiver = new Receiver(Accounts.idOf(queues.account()), host, queues.isNativeRequest());
+return broker.receive(queue, max, wait, visibility, receiver);
     }
 
     /** Receives messages with the queue's own visibility timeout. */
     public CompletableFuture<List<Delivery>> receive(int max, Duration wait) {
-        return receive(max, wait, queue.attributes().visibilityTimeout());
+        return receive(max, wait, queue.attributes().visibilityTimeout(), "");
     }
 
     /** Returns the operations that extend or end leases. The caller must have the permission to receive. */

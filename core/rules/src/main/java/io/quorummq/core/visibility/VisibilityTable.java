@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.visibility;
 
+import io.quorummq.core.message.Receiver;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lease that was loaded from the journal is counted, and hides its message, even before the message is read from
  * its page. Such a lease is called <em>unread</em>. Every operation except {@link #takeAll}, {@link #takeLater},
- * {@link #messages} and {@link #leases} takes O(log n) time in the number of hidden messages and does not scan. Thread-safe: each method is
+ * {@link #leasedByReceiver}, {@link #messages} and {@link #leases} takes O(log n) time in the number of hidden messages and does not scan. Thread-safe: each method is
  * atomic and makes no outside calls.
  *
  * @param <R> the queue's own type of message reference
@@ -101,6 +103,20 @@ public final class VisibilityTable<R> {
         entry.lease = lease;
         entry.hold(message, lease.paged(), bytes);
         insert(entry, lease.visibleAt(), lease.handle() != Lease.NO_HANDLE);
+    }
+
+    /** Notes who has received a message that has just been leased. This is not stored. */
+    public synchronized void assign(long messageId, Receiver receiver) {
+        var entry = entries.get(messageId);
+        if (entry != null) {
+            entry.receiver = receiver;
+        }
+    }
+
+    /** Returns how many of the {@linkplain #leased() leased} messages each receiver owns. */
+    public synchronized Map<Receiver, Long> leasedByReceiver() {
+        return byHandle.values().stream()
+                .collect(Collectors.groupingBy(entry -> entry.receiver, Collectors.counting()));
     }
 
     /** Records a new receive count or delay for a message that is not hidden. */
@@ -402,6 +418,7 @@ public final class VisibilityTable<R> {
         private final long messageId;
         private @Nullable Lease lease;
         private @Nullable R message;
+        private Receiver receiver = Receiver.UNKNOWN;
         private long until;
         private long bytes;
         private boolean isHidden;

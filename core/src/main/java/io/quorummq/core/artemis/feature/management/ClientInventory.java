@@ -12,11 +12,13 @@ import io.quorummq.core.management.Inventory.ConnectionSummary;
 import io.quorummq.core.management.Inventory.ConsumerSummary;
 import io.quorummq.core.management.Inventory.OldestMessage;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.Receiver;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -58,10 +60,6 @@ record ClientInventory(
                                 .sum());
     }
 
-    /**
-     * Lists the consumers of a queue. All CMQ callers appear as a single consumer while any of them is waiting or holds
-     * a lease.
-     */
     List<ConsumerSummary> consumers(Queue queue) {
         var consumers = new ArrayList<ConsumerSummary>();
         var all = queue.getConsumers();
@@ -71,13 +69,28 @@ record ClientInventory(
                 figuresOf(client, held.get(client)).ifPresent(consumers::add);
             }
         }
-        if (queue instanceof GateQueue gate
-                && (all.contains(gate.receiver()) || gate.table().leased() > 0)) {
-            var callers = new ClientInfo("", "CMQ", "", "", 0);
-            consumers.add(new ConsumerSummary("", "", callers, "", gate.table().leased(), Optional.empty(), 0));
+        if (queue instanceof GateQueue gate) {
+            consumers.addAll(receivers(gate, all.contains(gate.receiver())));
         }
         consumers.sort(Comparator.comparingLong(consumer -> consumer.peer().since()));
         return consumers;
+    }
+
+    /** Lists one consumer for each user and host with leases, or an anonymous one if requests only wait. */
+    private static List<ConsumerSummary> receivers(GateQueue queue, boolean isPolled) {
+        var leased =
+                new TreeMap<Receiver, Long>(Comparator.comparing(Receiver::user).thenComparing(Receiver::host));
+        queue.table().leasedByReceiver().forEach((receiver, count) -> leased.merge(receiver, count, Long::sum));
+        if (leased.isEmpty() && isPolled) {
+            leased.put(Receiver.UNKNOWN, 0L);
+        }
+        return leased.entrySet().stream()
+                .map(held -> {
+                    var client = new ClientInfo(
+                            held.getKey().user(), "CMQ", held.getKey().host(), "", 0);
+                    return new ConsumerSummary("", "", client, "", held.getValue(), Optional.empty(), 0);
+                })
+                .toList();
     }
 
     private Optional<ConsumerSummary> figuresOf(ServerConsumer consumer, @Nullable HeldMessages held) {

@@ -53,6 +53,7 @@ import io.quorummq.core.message.MessagePolicyCheck;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.message.Receiver;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.Imbalance;
@@ -515,7 +516,7 @@ public final class ArtemisBroker implements Broker {
 
     @Override
     public CompletableFuture<List<Delivery>> receive(
-            QueueRecord queue, int max, Duration wait, Duration visibility, boolean limitsAttempts) {
+            QueueRecord queue, int max, Duration wait, Duration visibility, Receiver receiver) {
         var gate = gate(queue.name());
         if (gate.leases().areFull()) {
             throw CmqError.TOO_MANY_INACTIVE.because("queueName", queue.name());
@@ -525,7 +526,7 @@ public final class ArtemisBroker implements Broker {
                 .tenant()
                 .countWhileWaiting(
                         wait,
-                        () -> new ReservingReader(gate, ConversionMemory.ofThisProcess(), limitsAttempts)
+                        () -> new ReservingReader(gate, ConversionMemory.ofThisProcess(), receiver)
                                 .receive(max, wait, visibility));
     }
 

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.queue.ReceivedMessageReader;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.memory.ConversionMemory;
 import io.quorummq.core.message.Delivery;
+import io.quorummq.core.message.Receiver;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.visibility.Lease;
 import java.time.Duration;
@@ -20,16 +21,16 @@ import org.jspecify.annotations.Nullable;
 final class ReservingReader implements ReceivedMessageReader<Delivery> {
     private final GateQueue queue;
     private final ConversionMemory memory;
-    private final boolean limitsAttempts;
+    private final Receiver receiver;
     private final List<ConversionMemory.Reservation> used = new ArrayList<>();
     private ConversionMemory.@Nullable Reservation next;
     private boolean isRewinding;
     private boolean isClosed;
 
-    ReservingReader(GateQueue queue, ConversionMemory memory, boolean limitsAttempts) {
+    ReservingReader(GateQueue queue, ConversionMemory memory, Receiver receiver) {
         this.queue = queue;
         this.memory = memory;
-        this.limitsAttempts = limitsAttempts;
+        this.receiver = receiver;
     }
 
     CompletableFuture<List<Delivery>> receive(int max, Duration wait, Duration visibility) {
@@ -56,7 +57,7 @@ final class ReservingReader implements ReceivedMessageReader<Delivery> {
 
     @Override
     public boolean limitsAttempts() {
-        return limitsAttempts;
+        return receiver.limitsAttempts();
     }
 
     @Override
@@ -105,6 +106,7 @@ final class ReservingReader implements ReceivedMessageReader<Delivery> {
 
     @Override
     public Delivery read(MessageReference ref, Lease lease) {
+        queue.table().assign(lease.messageId(), receiver);
         return OF_CMQ.read(ref, lease);
     }
 

@@ -17,6 +17,7 @@ import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.message.Receiver;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.LeaseControl;
@@ -507,7 +508,9 @@ class LeaseControlTest {
     }
 
     private List<Delivery> receiveNatively(String queue, int messages) {
-        return receive(messages, max -> now(engine.broker().receive(engine.find(queue), max, WAIT, HOUR, true)));
+        return receive(
+                messages,
+                max -> now(engine.broker().receive(engine.find(queue), max, WAIT, HOUR, new Receiver("", "", true))));
     }
 
     private List<Delivery> receive(int messages) {

@@ -45,7 +45,7 @@ function Inputs({ initial, filter, hasBindingKeys, isSigned }) {
   const [isHttp, setHttp] = useState(isUrl(initial.endpoint));
   const filterHint = hasBindingKeys
     ? "One per line, up to five. * matches one word and # any number of words."
-    : "One per line, up to five. Without tags, the subscription receives every message.";
+    : "One per line. Without tags, the subscription receives every message.";
   return html`
     <${Field} label="Endpoint" name="endpoint" required initial=${initial.endpoint}
       hint="A queue name, or a URL that starts with http:// or https://."

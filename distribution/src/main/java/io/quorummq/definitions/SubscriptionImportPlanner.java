@@ -2,6 +2,7 @@
 package io.quorummq.definitions;
 
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.topic.LabelLimits;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionTarget;
 import io.quorummq.core.topic.WebhookUrls;
@@ -111,7 +112,7 @@ record SubscriptionImportPlanner(ImportPlan plan) {
         }
         var needsKeys = TopicImportPlanner.hasRoutingKeys(
                 plan.afterImport(DefinitionSection.TOPICS, params.topicName().value()));
-        var hasKeys = FilterParams.filter(params)
+        var hasKeys = FilterParams.filter(params, LabelLimits.NATIVE)
                 .filter(SubscriptionFilter.ByRoutingKey.class::isInstance)
                 .isPresent();
         if (needsKeys != hasKeys) {

@@ -2,6 +2,7 @@
 package io.quorummq.rest.action;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.Limits;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.tenant.TenantName;
@@ -26,12 +27,13 @@ public record MessageContent(String body, boolean isBase64, MessageMetadata meta
     }
 
     /** Reads the messages of a batch, in the order of their indexes. */
-    public static List<MessageContent> batch(RequestParams params, int max, TenantName tenant) {
-        var bodies = params.array(BODY, max);
+    public static List<MessageContent> batch(RequestParams params, Limits limits, TenantName tenant) {
+        var bodies = params.array(BODY, limits.batchMessages());
         var hasMetadata =
                 MetadataParams.arePresent(params, suffix -> params.all().containsKey(BODY + suffix));
         var index = params.all().containsKey(BODY + ".0") ? 0 : 1;
         var messages = new ArrayList<MessageContent>(bodies.size());
+        var metadataBytes = 0L;
         for (var body : bodies) {
             if (body.isEmpty()) {
                 throw CmqError.EMPTY_BODY.exception();
@@ -40,11 +42,14 @@ public record MessageContent(String body, boolean isBase64, MessageMetadata meta
                     hasMetadata
                             ? new MetadataParams(params, "." + index++, tenant).read(body)
                             : new MessageContent(body, false, MessageMetadata.NONE));
+            // Every message gets its own copy of the parameters without a suffix, so the request's size is no limit.
+            metadataBytes += messages.getLast().metadata().size();
+            limits.checkBatchBytes(bodies.size(), metadataBytes);
         }
         return messages;
     }
 
-    /** Returns the message for a queue. Fails with 4000/10110 if it would expire before its delay ends. */
+    /** Returns the message to store. Fails with 4000/10110 if it would expire before its delay ends. */
     public NewMessage withDelay(Duration delay) {
         var life = metadata.timeToLive();
         if (life.isPresent() && life.get().compareTo(delay) <= 0) {

@@ -2,13 +2,14 @@
 package io.quorummq.rest.action;
 
 import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.topic.LabelLimits;
 import io.quorummq.core.topic.Topic;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Exempts the requests of the REST API, the commands and the console from the rules that exist only for CMQ's clients:
- * its default limits, its ranges of attributes, names that ignore letter case, and unlimited delivery attempts.
+ * its default limits, its ranges of attributes, its small batches and filters, names that ignore letter case, and unlimited delivery attempts.
  */
 public final class NativeRequests {
     /** The parameter whose presence marks a native request. */
@@ -35,6 +36,11 @@ public final class NativeRequests {
     /** Returns whether the parameters were {@linkplain #mark marked}. */
     public static boolean isMarked(Map<String, String> parameters) {
         return parameters.containsKey(MARK);
+    }
+
+    /** Returns the limits on tags and keys that apply to the request. */
+    public static LabelLimits labelLimits(RequestParams params) {
+        return isMarked(params.all()) ? LabelLimits.NATIVE : LabelLimits.CMQ;
     }
 
     private static void putUnlessGiven(Map<String, String> parameters, String name, String value) {

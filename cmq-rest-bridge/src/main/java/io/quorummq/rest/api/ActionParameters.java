@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.api;
 
+import io.quorummq.core.Limits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,9 +117,9 @@ final class ActionParameters {
         if (elements.isEmpty() && field.presence() != Field.Presence.MAY_BE_EMPTY) {
             throw Problem.invalid(path, "[]", "at least one element");
         }
-        if (elements.size() > RequestTarget.PARAMETERS_MAX) {
-            throw ProblemType.INVALID_REQUEST.because(
-                    "A list has too many elements (" + path + "=" + elements.size() + ")");
+        if (elements.size() > Limits.NATIVE_BATCH_MESSAGES) {
+            throw ProblemType.INVALID_REQUEST.because("A list has too many elements (" + path + "=" + elements.size()
+                    + ", allowed: at most " + Limits.NATIVE_BATCH_MESSAGES + ")");
         }
         for (var i = 0; i < elements.size(); i++) {
             var element = path + "[" + i + "]";

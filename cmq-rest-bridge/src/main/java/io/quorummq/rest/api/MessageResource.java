@@ -39,19 +39,22 @@ public final class MessageResource {
     /** The fields of received and browsed messages. */
     static final Schema FIELDS = SENT_FIELDS.and(text("topic"), text("routingKey"), texts("tags"));
 
-    private static final Schema BODY = Schema.of(text("body").as("msgBody").required(), text("bodyEncoding").as("msgBodyEncoding"));
+    private static final Schema BODY = Schema.of(
+            text("body").as("msgBody").required(), text("bodyEncoding").as("msgBodyEncoding"));
 
-    private static final Field MESSAGES = objects("messages", BODY.and(SENT_FIELDS).and(integer("ttlSeconds")))
+    private static final Field MESSAGES = objects(
+                    "messages", BODY.and(SENT_FIELDS).and(integer("ttlSeconds")))
             .as("msgBody")
             .required();
     private static final Field ID = text("id").as("msgId").required();
     private static final Schema SEND = Schema.of(integer("delaySeconds"), text("deduplicationId"));
-    private static final Schema PUBLISH = Schema.of(text("routingKey"), text("deduplicationId"));
+    private static final Schema PUBLISH = SEND.and(text("routingKey"));
     private static final Schema RECEIVE =
             Schema.of(integer("waitSeconds").as("pollingWaitSeconds"), integer("visibilityTimeout"));
 
     private static final Schema RECEIVED_MESSAGE = Schema.of(ID)
-            .and(BODY).and(FIELDS)
+            .and(BODY)
+            .and(FIELDS)
             .and(
                     text("receiptHandle").required(),
                     integer("receiveCount").as("dequeueCount").required(),

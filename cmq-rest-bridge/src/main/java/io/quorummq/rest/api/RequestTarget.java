@@ -15,7 +15,7 @@ import org.eclipse.jetty.http.HttpURI;
 
 /** Decodes the path and the query of a request strictly, so that every name has exactly one meaning. */
 final class RequestTarget {
-    static final int PARAMETERS_MAX = 256;
+    private static final int PARAMETERS_MAX = 256;
 
     private RequestTarget() {}
 

@@ -3,6 +3,7 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.Limits;
 import io.quorummq.rest.header.PercentEncoding;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -15,7 +16,8 @@ import java.util.Map;
  * of libraries are too slow for message bodies: docs/decisions/0087-libraries-for-text-and-json.md.
  */
 final class FormParser {
-    private static final int PARAMETERS_MAX = 256;
+    /** Leaves room for the batch of a command, with a parameter for each message. */
+    private static final int PARAMETERS_MAX = Limits.NATIVE_BATCH_MESSAGES + 256;
 
     private final byte[] form;
     private final String what;

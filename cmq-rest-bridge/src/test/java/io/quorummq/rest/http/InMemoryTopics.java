@@ -246,7 +246,7 @@ final class InMemoryTopics implements TopicBroker {
     private void deliver(Subscription subscription, PublishedMessage message) {
         if (subscription.target() instanceof SubscriptionTarget.QueueTarget ofQueue) {
             var queue = queues.find(ofQueue.queue()).orElseThrow();
-            queues.send(queue, List.of(new NewMessage(message.body(), Duration.ZERO)))
+            queues.send(queue, List.of(new NewMessage(message.content().body(), Duration.ZERO)))
                     .toCompletableFuture()
                     .join();
         } else {

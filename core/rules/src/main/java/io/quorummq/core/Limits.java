@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * The limits of the CMQ API. Where CMQ's two documented generations differ, the more permissive value applies; the
- * maximum delay exceeds both.
+ * maximum delay exceeds both. Other interfaces have {@linkplain #forNativeRequests larger batches}.
  *
  * @param queues the maximum number of queues created or configured through the CMQ API; others are not counted
  * @param batchMessages the maximum number of messages in a batch call
@@ -27,6 +27,9 @@ public record Limits(
         QueueDefaults queueDefaults) {
     /** The smallest maxMsgSize that a queue can have. */
     public static final int MESSAGE_BYTES_MIN = 1024;
+
+    /** The most messages in a batch of the REST API or a command. A batch is one transaction, which is held in memory. */
+    public static final int NATIVE_BATCH_MESSAGES = 1000;
 
     /** The default limits. */
     public static final Limits DEFAULT =
@@ -82,6 +85,27 @@ public record Limits(
         if (bytes > max) {
             throw CmqError.MESSAGE_TOO_LARGE.because("message bytes", bytes, "at most " + max);
         }
+    }
+
+    /** Rejects a delay that is too long with 4000/10692. */
+    public void checkDelay(Duration requested) {
+        if (requested.compareTo(delay) > 0) {
+            throw CmqError.DELAY_OUT_OF_RANGE.because(
+                    "delaySeconds", requested.toSeconds(), "0 to " + delay.toSeconds());
+        }
+    }
+
+    /** Returns the limits for the REST API, the commands and the console. */
+    public Limits forNativeRequests() {
+        return new Limits(
+                queues,
+                NATIVE_BATCH_MESSAGES,
+                batchBytes,
+                messageBytes,
+                delay,
+                Integer.MAX_VALUE,
+                strictNames,
+                queueDefaults);
     }
 
     /** Returns a copy with the given maximum body size. */

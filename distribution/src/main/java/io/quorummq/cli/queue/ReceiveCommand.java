@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
+import io.quorummq.core.Limits;
 import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.Units;
@@ -37,7 +38,6 @@ import picocli.CommandLine.Parameters;
                     + " again. Each receive counts as a delivery attempt. The 'message' commands extend or end the lease."
         })
 public final class ReceiveCommand extends CmqCommand implements Callable<Integer> {
-    private static final int BATCH = 16;
     private static final int WAIT_SECONDS_MAX = 30;
     private static final int FOLLOW_WAIT_SECONDS = 20;
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
@@ -52,6 +52,13 @@ public final class ReceiveCommand extends CmqCommand implements Callable<Integer
             defaultValue = "1",
             description = "Maximum number of messages (default: 1)")
     private int max;
+
+    @Option(
+            names = "--batch",
+            paramLabel = "N",
+            defaultValue = "16",
+            description = "Messages to lease with each request, up to " + Limits.NATIVE_BATCH_MESSAGES + " (default: 16)")
+    private int batch;
 
     @Option(
             names = "--wait",
@@ -89,6 +96,7 @@ public final class ReceiveCommand extends CmqCommand implements Callable<Integer
     @Override
     public Integer call() {
         requireInRange("--max", max, 1, MESSAGES_MAX);
+requireInRange("--batch", batch, 1, Limits.NATIVE_BATCH_MESSAGES);
         requireInRange("--wait", waitSeconds, 0, WAIT_SECONDS_MAX);
         if (follows && output.writesOneMessage()) {
             throw usageError("--follow cannot be combined with --output");
@@ -158,9 +166,9 @@ public final class ReceiveCommand extends CmqCommand implements Callable<Integer
         }
     }
 
-    private static List<ResponseRow> nextBatch(
+    private List<ResponseRow> nextBatch(
             CmqClient client, Map<String, String> parameters, long left, long waitSeconds) {
-        parameters.put("numOfMsg", Long.toString(Math.min(left, BATCH)));
+        parameters.put("numOfMsg", Long.toString(Math.min(left, batch)));
         parameters.put("pollingWaitSeconds", Long.toString(waitSeconds));
         try {
             return client.callAndWait("BatchReceiveMessage", parameters).rows("msgInfoList");

@@ -5,6 +5,8 @@ import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.MessageOptions;
 import io.quorummq.cli.option.StdinBodyReader;
+import io.quorummq.cli.option.Units;
+import io.quorummq.core.Limits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -34,16 +36,15 @@ public final class PublishCommand extends CmqCommand implements Callable<Integer
             index = "1..*",
             arity = "0..*",
             paramLabel = "BODY",
-            description = "Message bodies, up to 16; - or omitted: read one from standard input, without its"
-                    + " trailing newline")
+            description = "Message bodies, up to " + Limits.NATIVE_BATCH_MESSAGES
+                    + "; - or omitted: read one from standard input, without its" + " trailing newline")
     private List<String> bodies = List.of(StdinBodyReader.NAME);
 
     @Option(
             names = "--tag",
             split = ",",
             paramLabel = "TAG",
-            description = "Message tag, up to five; subscriptions that filter only on other tags do not receive the"
-                    + " messages")
+            description = "Message tag; subscriptions that filter only on other tags do not receive the" + " messages")
     private List<String> tags = List.of();
 
     @Option(
@@ -51,6 +52,13 @@ public final class PublishCommand extends CmqCommand implements Callable<Integer
             paramLabel = "KEY",
             description = "Dot-separated routing key, for topics that filter by routing key")
     private @Nullable String routingKey;
+
+    @Option(
+            names = "--delay",
+            paramLabel = "SECONDS",
+            converter = Units.SecondsConverter.class,
+            description = "Seconds until the subscriptions deliver the messages")
+    private long delaySeconds;
 
     @Option(names = "--exact", description = "Publish standard input unchanged, including its trailing newline")
     private boolean exact;
@@ -71,6 +79,9 @@ public final class PublishCommand extends CmqCommand implements Callable<Integer
         parameters.put("topicName", topic);
         if (routingKey != null) {
             parameters.put("routingKey", routingKey);
+        }
+        if (delaySeconds != 0) {
+            parameters.put("delaySeconds", Long.toString(delaySeconds));
         }
         for (var i = 0; i < tags.size(); i++) {
             parameters.put("msgTag." + (i + 1), tags.get(i));

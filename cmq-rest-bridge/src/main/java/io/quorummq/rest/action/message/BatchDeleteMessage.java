@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Deletes the messages leased by up to 16 receipt handles, and lists the handles that are invalid. */
+/** Deletes the messages leased by a batch of receipt handles, and lists the handles that are invalid. */
 public final class BatchDeleteMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {

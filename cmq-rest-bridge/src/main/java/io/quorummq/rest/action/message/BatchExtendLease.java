@@ -11,7 +11,7 @@ import io.quorummq.rest.action.RequestParams;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Extends the leases of up to 16 receipt handles, and lists the handles that are invalid. */
+/** Extends the leases of a batch of receipt handles, and lists the handles that are invalid. */
 public final class BatchExtendLease implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The CMQ API action that receives up to 16 messages and hides them from other consumers for the visibility timeout. It
+ * The CMQ API action that receives a batch of messages and hides them from other consumers for the visibility timeout. It
  * can wait for the first one to arrive (long polling).
  */
 public final class BatchReceiveMessage implements QueueAction {

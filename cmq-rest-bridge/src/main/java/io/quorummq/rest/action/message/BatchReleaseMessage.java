@@ -11,7 +11,7 @@ import io.quorummq.rest.action.RequestParams;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Releases the messages leased by up to 16 receipt handles, and lists the handles that are invalid. */
+/** Releases the messages leased by a batch of receipt handles, and lists the handles that are invalid. */
 public final class BatchReleaseMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {

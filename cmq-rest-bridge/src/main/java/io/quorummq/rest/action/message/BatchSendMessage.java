@@ -12,12 +12,12 @@ import io.quorummq.rest.action.RequestParams;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Sends up to 16 messages to a queue atomically, and responds once they are durable. */
+/** Sends a batch of messages to a queue atomically, and responds once they are durable. */
 public final class BatchSendMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
         var delay = MessageParams.delay(params);
-        var messages = MessageContent.batch(params, queue.limits().batchMessages(), queue.tenant()).stream()
+        var messages = MessageContent.batch(params, queue.limits(), queue.tenant()).stream()
                 .map(content -> content.withDelay(delay))
                 .toList();
         return MessageParams.send(queue, messages, params, caller)

@@ -9,6 +9,7 @@ import io.quorummq.rest.action.RequestParams;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The receipt handles of a batch request, as the client wrote them. */
 record HandleBatch(List<String> texts) {
@@ -34,9 +35,9 @@ record HandleBatch(List<String> texts) {
      * @param members the members of the reply if at least one handle is valid
      */
     Reply reply(List<ReceiptHandle> rejected, CmqError partial, CmqError total, Map<String, Object> members) {
+        var invalid = Set.copyOf(rejected);
         var errors = texts.stream()
-                .filter(text ->
-                        ReceiptHandle.parse(text).map(rejected::contains).orElse(true))
+                .filter(text -> ReceiptHandle.parse(text).map(invalid::contains).orElse(true))
                 .map(HandleBatch::error)
                 .toList();
         if (errors.isEmpty()) {

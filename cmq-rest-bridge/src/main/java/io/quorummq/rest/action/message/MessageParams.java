@@ -30,8 +30,8 @@ public final class MessageParams {
 
     private MessageParams() {}
 
-    /** Returns the requested delay. The upper limit is checked by the queue. */
-    static Duration delay(RequestParams params) {
+    /** Returns the requested delay. The upper limit is checked by the queue or topic. */
+    public static Duration delay(RequestParams params) {
         var seconds = params.longInteger("delaySeconds").orElse(0);
         if (seconds < 0) {
             throw CmqError.DELAY_OUT_OF_RANGE.because("delaySeconds", seconds, "0 or more");

@@ -3,6 +3,7 @@ package io.quorummq.rest.action.subscription;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.topic.BindingKey;
+import io.quorummq.core.topic.LabelLimits;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.Tags;
 import io.quorummq.rest.action.RequestParams;
@@ -12,28 +13,27 @@ import java.util.Optional;
 
 /** Converts a subscription's message filter from request parameters and to response fields. */
 public final class FilterParams {
-    private static final int TAGS_MAX = 5;
-
     private FilterParams() {}
 
     /**
      * Returns the filter given in the request, if any. A request may have filter tags or binding keys, but not both.
      */
-    public static Optional<SubscriptionFilter> filter(RequestParams params) {
+    public static Optional<SubscriptionFilter> filter(RequestParams params, LabelLimits limits) {
         var tags = params.texts("filterTag");
         // Tencent's PHP SDK misspells the name.
         var keys = params.texts(params.texts("bindingKey").isEmpty() ? "bindindKey" : "bindingKey");
         if (!tags.isEmpty() && !keys.isEmpty()) {
             throw CmqError.PARAMETERS_ERROR.because("filterTag", tags, "filterTag or bindingKey, but not both");
         }
-        if (tags.size() > TAGS_MAX) {
-            throw CmqError.TOO_MANY_FILTER_TAGS.because("filterTag", tags.size(), "at most " + TAGS_MAX);
+        if (tags.isEmpty() && keys.isEmpty()) {
+            return Optional.empty();
         }
-        if (!keys.isEmpty()) {
-            return Optional.of(new SubscriptionFilter.ByRoutingKey(
-                    keys.stream().map(BindingKey::new).toList()));
-        }
-        return tags.isEmpty() ? Optional.empty() : Optional.of(new SubscriptionFilter.ByTags(new Tags(tags)));
+        SubscriptionFilter filter = keys.isEmpty()
+                ? new SubscriptionFilter.ByTags(new Tags(tags))
+                : new SubscriptionFilter.ByRoutingKey(
+                        keys.stream().map(BindingKey::new).toList());
+        limits.check(filter);
+        return Optional.of(filter);
     }
 
     static void add(SubscriptionFilter filter, Map<String, Object> members) {

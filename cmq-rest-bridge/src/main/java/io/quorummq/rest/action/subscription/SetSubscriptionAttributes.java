@@ -4,6 +4,7 @@ package io.quorummq.rest.action.subscription;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.Route;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 public final class SetSubscriptionAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var filter = FilterParams.filter(params);
+        var filter = FilterParams.filter(params, NativeRequests.labelLimits(params));
         return queues.topics()
                 .change(
                         params.topicName(),

@@ -5,6 +5,7 @@ import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.Route;
@@ -16,7 +17,8 @@ public final class Subscribe implements Action {
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var name = params.subscriptionName();
         var target = TargetParams.target(params, true);
-        var filter = FilterParams.filter(params).orElse(SubscriptionFilter.ALL);
+        var filter =
+                FilterParams.filter(params, NativeRequests.labelLimits(params)).orElse(SubscriptionFilter.ALL);
         return queues.topics()
                 .subscribe(params.topicName(), name, target, filter, params.text("owner"))
                 .thenApply(subscription -> Reply.of("subscriptionId", subscription.id()));

@@ -13,11 +13,11 @@ import io.quorummq.rest.action.Route;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Atomically publishes up to 16 messages that share the same tags and routing key. */
+/** Atomically publishes a batch of messages that share the same tags and routing key. */
 public final class BatchPublishMessage implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var contents = MessageContent.batch(params, queues.limits().batchMessages(), queues.tenant());
+        var contents = MessageContent.batch(params, queues.limits(), queues.tenant());
         return PublishParams.publish(queues, params, contents)
                 .thenApply(ids -> Reply.of(
                         "msgList",

@@ -6,9 +6,8 @@ import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.PublishedMessage;
-import io.quorummq.core.topic.RoutingKey;
-import io.quorummq.core.topic.Tags;
 import io.quorummq.rest.action.MessageContent;
+import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.message.MessageParams;
 import java.util.List;
@@ -22,15 +21,19 @@ final class PublishParams {
     /** Publishes the messages with the tags and the routing key from the request, which apply to all of them. */
     static CompletionStage<List<MessageId>> publish(
             CmqQueueService queues, RequestParams params, List<MessageContent> contents) {
-        // Topics do not support delays, and ignoring the parameter would mislead the caller.
-        if (params.text("delaySeconds").filter(value -> !value.equals("0")).isPresent()) {
+        // CMQ's topics do not support delays, and ignoring the parameter would mislead the caller.
+        if (!queues.isNativeRequest()
+                && params.text("delaySeconds")
+                        .filter(value -> !value.equals("0"))
+                        .isPresent()) {
             throw CmqError.NO_SUCH_PARAMETER.naming("delaySeconds");
         }
-        var tags = new Tags(params.texts("msgTag"));
-        var routingKey = params.text("routingKey").map(RoutingKey::new);
+        var delay = MessageParams.delay(params);
+        var limits = NativeRequests.labelLimits(params);
+        var tags = limits.tags(params.texts("msgTag"));
+        var routingKey = params.text("routingKey").map(limits::routingKey);
         var messages = contents.stream()
-                .map(content ->
-                        new PublishedMessage(content.body(), content.isBase64(), tags, routingKey, content.metadata()))
+                .map(content -> new PublishedMessage(content.withDelay(delay), tags, routingKey))
                 .toList();
         // Clients may pass an empty value or 0 for "none", which publishes have always accepted.
         var isNone =

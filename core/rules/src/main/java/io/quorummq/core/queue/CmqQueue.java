@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
-import io.quorummq.core.message.Receiver;
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
@@ -11,6 +10,7 @@ import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.message.Receiver;
 import io.quorummq.core.tenant.TenantName;
 import java.time.Duration;
 import java.time.Instant;
@@ -243,12 +243,7 @@ public final class CmqQueue {
             var size = message.size();
             limits.checkMessageBytes(size);
             rules.checkSize(size);
-            if (message.delay().compareTo(limits.delay()) > 0) {
-                throw CmqError.DELAY_OUT_OF_RANGE.because(
-                        "delaySeconds",
-                        message.delay().toSeconds(),
-                        "0 to " + limits.delay().toSeconds());
-            }
+            limits.checkDelay(message.delay());
             total += size;
         }
         limits.checkBatchBytes(messages.size(), total);
@@ -262,7 +257,7 @@ public final class CmqQueue {
         queues.require(broker, Permission.RECEIVE, queue.name());
         limits().checkBatchSize("numOfMsg", max);
         var receiver = new Receiver(Accounts.idOf(queues.account()), host, queues.isNativeRequest());
-return broker.receive(queue, max, wait, visibility, receiver);
+        return broker.receive(queue, max, wait, visibility, receiver);
     }
 
     /** Receives messages with the queue's own visibility timeout. */

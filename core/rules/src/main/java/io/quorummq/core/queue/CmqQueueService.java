@@ -129,11 +129,12 @@ public final class CmqQueueService {
     }
 
     /**
-     * Returns the same view for a request of the REST API, a command or the console. Its names must match exactly, and
-     * {@code max-delivery-attempts} applies to its receives.
+     * Returns the same view for a request of the REST API, a command or the console. Its names must match exactly, its
+     * batches may be larger, and {@code max-delivery-attempts} applies to its receives.
      */
     public CmqQueueService forNativeRequest() {
-        return new CmqQueueService(active, limits, directory, changes, account, tenant, remote, false);
+        return new CmqQueueService(
+                active, limits.forNativeRequests(), directory, changes, account, tenant, remote, false);
     }
 
     public boolean isNativeRequest() {
@@ -589,8 +590,8 @@ public final class CmqQueueService {
                 .deadLetterQueue()
                 .ifPresent(target -> requireAllowed(target, CmqError.DEAD_LETTER_QUEUE_NOT_FOUND, "deadLetterQueue"));
         var references = new QueueReferences(broker, this);
-        var sourcesMax = isNativeRequest() ? Integer.MAX_VALUE : limits.deadLetterSources();
-        var checked = DeadLetterRules.checked(source, attributes, names(broker), references, remote, sourcesMax);
+        var checked = DeadLetterRules.checked(
+                source, attributes, names(broker), references, remote, limits.deadLetterSources());
         checked.deadLetterQueue().ifPresent(target -> require(broker, Permission.SEND, target));
         return checked;
     }

@@ -10,9 +10,7 @@ public final class BindingKey {
     private final String value;
     private final List<String> words;
 
-    /** Rejects a value that would not be a valid {@link RoutingKey} either. */
     public BindingKey(String value) {
-        RoutingKey.check("bindingKey", value);
         this.value = value;
         this.words = RoutingKey.words(value);
     }

@@ -3,6 +3,7 @@ package io.quorummq.core.topic;
 
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.Page;
@@ -27,6 +28,9 @@ public final class CmqTopicService {
     private static final int TOPICS_MAX = 1000;
     private static final int MESSAGE_BYTES_DEFAULT = 65_536;
     private static final int SUBSCRIPTIONS_MAX = 500;
+
+    /** Each copy takes about 2 KB of memory beside its body until the publish is committed. */
+    private static final int COPIES_MAX = 20_000;
 
     private final TopicBroker broker;
     private final Limits limits;
@@ -150,9 +154,8 @@ public final class CmqTopicService {
 
     private List<PublishedMessage> accepted(Topic topic, List<PublishedMessage> messages) {
         return messages.stream()
-                .map(message -> message.with(broker.policies()
-                        .apply(account.id(), topic.name().address(), message.content())
-                        .metadata()))
+                .map(message -> message.with(
+                        broker.policies().apply(account.id(), topic.name().address(), message.content())))
                 .toList();
     }
 
@@ -169,10 +172,33 @@ public final class CmqTopicService {
         for (var message : messages) {
             var size = message.size();
             limits.checkMessageBytes(size, topic.maxMessageBytes());
+            limits.checkDelay(message.content().delay());
             total += size;
+        }
+        if (messages.size() > Limits.DEFAULT.batchMessages()) {
+            // CMQ does not count these, and its batches are too small for them to matter.
+            total += messages.stream().mapToLong(PublishedMessage::labelBytes).sum();
+            checkCopies(topic, messages);
         }
         limits.checkBatchBytes(messages.size(), total);
         return topic;
+    }
+
+    /** The messages of a batch have the same tags and routing key. */
+    private void checkCopies(Topic topic, List<PublishedMessage> messages) {
+        var first = messages.getFirst();
+        var matching = broker.subscriptions(topic).stream()
+                .filter(subscription -> subscription
+                        .filter()
+                        .matches(first.tags().values(), first.routingKey().map(RoutingKey::value)))
+                .count();
+        if (matching * messages.size() > COPIES_MAX) {
+            throw CmqError.BATCH_SIZE.because(
+                    "msgBody",
+                    messages.size(),
+                    "1 to " + COPIES_MAX / matching + ", because " + matching
+                            + " subscriptions match and a batch may have " + COPIES_MAX + " copies");
+        }
     }
 
     /**
@@ -191,6 +217,7 @@ public final class CmqTopicService {
         return account.runSequentially(() -> {
             var now = findOrThrow(topic);
             requireType(now, filter);
+            requireStorable(filter);
             var others = broker.subscriptions(now);
             others.stream()
                     .filter(other -> other.name().matches(name))
@@ -232,6 +259,7 @@ public final class CmqTopicService {
             var now = access().requireControl(findOrThrow(topic, name));
             var changed = filter.apply(now.filter());
             requireType(findOrThrow(topic), changed);
+            requireStorable(changed);
             var moved = checked(target.apply(now.target()));
             if (!moved.getClass().equals(now.target().getClass())) {
                 throw CmqError.PARAMETERS_ERROR.because(
@@ -369,6 +397,22 @@ public final class CmqTopicService {
                 http.signatureKey(),
                 http.ordered(),
                 http.includeMetadata());
+    }
+
+    /** A leader of release 0.5.0 cannot read a filter that exceeds CMQ's limits. */
+    private void requireStorable(SubscriptionFilter filter) {
+        try {
+            if (!level.allows(FeatureLevel.LARGE_FILTERS)) {
+                LabelLimits.CMQ.check(filter);
+            }
+        } catch (CmqException tooLarge) {
+            var details = tooLarge.details();
+            throw tooLarge.error()
+                    .because(
+                            details.parameter(),
+                            details.finding().substring(1),
+                            details.rule() + " until every node is upgraded");
+        }
     }
 
     private static void requireType(Topic topic, SubscriptionFilter filter) {

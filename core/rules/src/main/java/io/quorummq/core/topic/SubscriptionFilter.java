@@ -26,16 +26,11 @@ public sealed interface SubscriptionFilter {
 
     /** Matches messages whose routing key matches any of these patterns. A missing key has no words. */
     record ByRoutingKey(List<BindingKey> keys) implements SubscriptionFilter {
-        static final int KEYS_MAX = 5;
-
-        /** Rejects an empty list of keys (4000/10710) and more than five keys (4000/10680). */
+        /** Rejects an empty list of keys (4000/10710). */
         public ByRoutingKey {
             keys = List.copyOf(keys);
             if (keys.isEmpty()) {
                 throw CmqError.LACKS_BINDING_KEY.exception();
-            }
-            if (keys.size() > KEYS_MAX) {
-                throw CmqError.TOO_MANY_BINDING_KEYS.because("bindingKey", keys.size(), "at most " + KEYS_MAX);
             }
         }
 

@@ -4,11 +4,10 @@ package io.quorummq.core.topic;
 import io.quorummq.core.CmqError;
 import java.util.List;
 
-/** The tags of a message or of a subscription's filter. There are at most five tags, each of up to 64 characters. */
+/** The tags of a message or of a subscription's filter. Each has up to 64 characters. */
 public record Tags(List<String> values) {
     public static final Tags NONE = new Tags(List.of());
 
-    static final int COUNT_MAX = 5;
     private static final int LENGTH_MAX = 64;
 
     /**
@@ -17,9 +16,6 @@ public record Tags(List<String> values) {
      */
     public Tags {
         values = List.copyOf(values);
-        if (values.size() > COUNT_MAX) {
-            throw CmqError.TAGS.because("tags", values.size(), "at most " + COUNT_MAX);
-        }
         for (var tag : values) {
             if (tag.isEmpty()
                     || tag.length() > LENGTH_MAX

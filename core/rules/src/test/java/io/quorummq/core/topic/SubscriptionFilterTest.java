@@ -87,13 +87,17 @@ class SubscriptionFilterTest {
 
     @Test
     void rejectsTagsAndKeysThatExceedCmqLimits() {
-        assertThatThrownBy(() -> new Tags(List.of("1", "2", "3", "4", "5", "6")))
+        var limits = LabelLimits.CMQ;
+        assertThatThrownBy(() -> limits.tags(List.of("1", "2", "3", "4", "5", "6")))
                 .hasMessageContaining("at most 5");
         assertThatThrownBy(() -> new Tags(List.of("a,b"))).hasMessageContaining("without a comma");
-        assertThatThrownBy(() -> new RoutingKey("a.".repeat(16) + "a")).hasMessageContaining("at most 15 dots");
-        assertThatThrownBy(() -> new BindingKey("é".repeat(33))).hasMessageContaining("at most 64 bytes");
+        assertThatThrownBy(() -> limits.routingKey("a.".repeat(16) + "a")).hasMessageContaining("at most 15 dots");
+        assertThatThrownBy(() ->
+                        limits.check(new SubscriptionFilter.ByRoutingKey(List.of(new BindingKey("é".repeat(33))))))
+                .hasMessageContaining("at most 64 bytes");
         assertThatThrownBy(() -> new SubscriptionFilter.ByRoutingKey(List.of())).isNotNull();
-        assertThatThrownBy(() -> new SubscriptionFilter.ByRoutingKey(Collections.nCopies(6, new BindingKey("a"))))
+        assertThatThrownBy(() ->
+                        limits.check(new SubscriptionFilter.ByRoutingKey(Collections.nCopies(6, new BindingKey("a")))))
                 .hasMessageContaining("at most 5");
     }
 }

@@ -237,7 +237,8 @@ public final class LongPollConsumer implements Consumer {
             if (!next.reading().canRead(ref, sizes)) {
                 return HandleStatus.NO_MATCH;
             }
-            next.take(ref, ConversionSizeLimit.of(ref.getMessage()));
+            var message = ref.getMessage();
+            next.take(ref, Math.max(ConversionSizeLimit.of(message), message.getEncodeSize()));
         } catch (Throwable e) {
             // Artemis would remove this consumer. Reading fails again under the lease, where it is logged and counted.
             next.take(ref, 0);

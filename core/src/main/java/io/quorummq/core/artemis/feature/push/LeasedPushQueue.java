@@ -256,7 +256,7 @@ final class LeasedPushQueue implements PushQueue {
     }
 
     private boolean isTooOld(MessageReference ref) {
-        var published = MessageMapper.enqueuedMillis(ref.getMessage());
+        var published = MessageMapper.producedMillis(ref.getMessage());
         // A new owner ends a hold, and unlike the hold, that change is known to the next leader.
         var released = Math.max(heldMillis, subscription.modified().toEpochMilli());
         return published > 0 && Math.max(published, released) + RETENTION.toMillis() <= context.now();

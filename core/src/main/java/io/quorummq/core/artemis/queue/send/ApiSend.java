@@ -53,7 +53,8 @@ public record ApiSend(
     public static ApiSend publish(SimpleString topic, PagingStore pages, List<PublishedMessage> messages) {
         LongSupplier bytes =
                 () -> messages.stream().mapToLong(PublishedMessage::size).sum();
-        return new ApiSend(topic, null, pages, null, messages.size(), List.of(), false, bytes);
+        var isDelayed = !messages.getFirst().content().delay().isZero();
+        return new ApiSend(topic, null, pages, null, messages.size(), List.of(), isDelayed, bytes);
     }
 
     /** Describes a new message from the management API, given in both its original and its stored form. */

@@ -91,7 +91,7 @@ final class TopicCommandsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        topic                                        | missing subcommand for topic: list, show, create, set or delete
+        topic                                        | missing subcommand for topic: list, show, create, set, delete or tail
         topic set news filterType=1                  | the filterType of a topic cannot be changed
         topic set news                               | Missing required parameter: 'NAME=VALUE'
         topic create news maxMsgHeapNum=1            | a topic has no attribute 'maxMsgHeapNum'; allowed: maxMsgSize, filterType

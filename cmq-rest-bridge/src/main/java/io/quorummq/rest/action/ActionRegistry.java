@@ -32,6 +32,8 @@ import io.quorummq.rest.action.management.RemoveQueue;
 import io.quorummq.rest.action.management.ResumeQueue;
 import io.quorummq.rest.action.management.RetryQuarantined;
 import io.quorummq.rest.action.management.SetAckTimeout;
+import io.quorummq.rest.action.management.TailQueue;
+import io.quorummq.rest.action.management.TailTopic;
 import io.quorummq.rest.action.message.BatchDeleteMessage;
 import io.quorummq.rest.action.message.BatchExtendLease;
 import io.quorummq.rest.action.message.BatchReceiveMessage;
@@ -169,6 +171,8 @@ public final class ActionRegistry {
                 new CloseConsumer(),
                 new CloseConnection(),
                 new PutMessage(),
+                new TailQueue(),
+                new TailTopic(),
                 new DeclareQueue(),
                 new DeclareTopic(),
                 new RemoveQueue(),

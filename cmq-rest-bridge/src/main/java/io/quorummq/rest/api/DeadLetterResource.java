@@ -40,7 +40,7 @@ public final class DeadLetterResource {
             flag("counting").required(),
             Paging.NEXT_CURSOR);
 
-    private static final Schema BROWSED_MESSAGE = Schema.of(
+    static final Schema BROWSED_MESSAGE = Schema.of(
                     text("id").as("msgId").required(),
                     text("producerMessageId").as("sentId"),
                     text("body").required(),

@@ -109,6 +109,7 @@ public final class RestApi {
                 new TopicResource(),
                 new SubscriptionResource(),
                 new TraceResource(),
+                new TailResource(),
                 new TenantResource(),
                 new UserResource(),
                 new ClusterResource(),

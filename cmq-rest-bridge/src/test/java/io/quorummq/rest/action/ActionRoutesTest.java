@@ -50,14 +50,14 @@ final class ActionRoutesTest {
             owner of t: cmq:ModifyTopicAttribute tdmq:ClearCmqSubscriptionFilterTags tdmq:CreateCmqSubscribe
             owner of t: tdmq:CreateCmqTopic tdmq:DeleteCmqSubscribe tdmq:DeleteCmqTopic tdmq:DescribeCmqSubscriptionDetail
             owner of t: tdmq:DescribeCmqTopicDetail tdmq:ModifyCmqSubscriptionAttribute tdmq:ModifyCmqTopicAttribute
-            owner of t: tdmq:PublishCmqMsg DescribeSubscriptions RetrySubscription
+            owner of t: tdmq:PublishCmqMsg DescribeSubscriptions RetrySubscription TailTopic
             queue dead: ListDeadLetterSourceQueues cmq:DescribeDeadLetterSourceQueues
             queue dead: tdmq:DescribeCmqDeadLetterSourceQueues
             holder of queue q: BrowseMessages DescribeConsumers DescribeQueues DiscardMessages MoveMessages PurgeQueue
             holder of queue q: PutMessage RemoveQueue CloseConsumer PauseQueue ResumeQueue SetAckTimeout
             holder of queue q: ListQuarantined ExportQuarantined RetryQuarantined DiscardQuarantined
             holder of connection c: CloseConnection
-            holder of queue q: DescribeHistory
+            holder of queue q: DescribeHistory TailQueue
             home: DescribeAddressSettings DescribeDefaults
             holder of move 7: CancelMove DescribeMoves
             all shards: DescribeConnections DescribeDeadLetters DescribeOverview DescribeTopics ListQueue ListTopic

@@ -50,6 +50,7 @@ final class OpenApiDocumentTest {
             Map.entry("Sent", MessageResource.SENT),
             Map.entry("BatchSent", MessageResource.BATCH_SENT),
             Map.entry("Received", MessageResource.RECEIVED),
+            Map.entry("TailPage", TailResource.PAGE),
             Map.entry("Extended", LeaseResource.EXTENDED),
             Map.entry("BatchResult", LeaseResource.BATCH_RESULT),
             Map.entry("Queue", QueueResource.QUEUE),

@@ -54,7 +54,7 @@ public final class QueueCommand extends CmqCommand implements Runnable {
     @Override
     public void run() {
         throw usageError("missing subcommand for queue: list, show, create, set, delete, clear, rewind, browse,"
-                + " consumers, pause, resume, dead-letters, move, redrive, purge, moves or cancel");
+                + " tail, consumers, pause, resume, dead-letters, move, redrive, purge, moves or cancel");
     }
 
     @Command(
@@ -204,6 +204,14 @@ public final class QueueCommand extends CmqCommand implements Runnable {
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Mixin BrowseOptions browse) {
         return commands.run(spec, (client, out) -> browse.print(client, queue, spec.commandLine()));
+    }
+
+    @Command(
+            name = "tail",
+            mixinStandardHelpOptions = true,
+            description = "Show the messages that arrive in a queue from now on, without consuming them.")
+    int tail(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue, @Mixin TailOptions tail) {
+        return tail.follow(commands, spec, "TailQueue", Map.of("queueName", queue));
     }
 
     @Command(

@@ -1,20 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli.queue;
 
-import io.quorummq.core.Limits;
 import io.quorummq.cli.client.CmqCommand;
 import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.option.Units;
-import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.CmqError;
-import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.Limits;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +37,6 @@ import picocli.CommandLine.Parameters;
 public final class ReceiveCommand extends CmqCommand implements Callable<Integer> {
     private static final int WAIT_SECONDS_MAX = 30;
     private static final int FOLLOW_WAIT_SECONDS = 20;
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     private static final int MESSAGES_MAX = 1_000_000;
 
     @Parameters(paramLabel = "QUEUE", description = "Queue name")
@@ -57,7 +53,8 @@ public final class ReceiveCommand extends CmqCommand implements Callable<Integer
             names = "--batch",
             paramLabel = "N",
             defaultValue = "16",
-            description = "Messages to lease with each request, up to " + Limits.NATIVE_BATCH_MESSAGES + " (default: 16)")
+            description =
+                    "Messages to lease with each request, up to " + Limits.NATIVE_BATCH_MESSAGES + " (default: 16)")
     private int batch;
 
     @Option(
@@ -96,7 +93,7 @@ public final class ReceiveCommand extends CmqCommand implements Callable<Integer
     @Override
     public Integer call() {
         requireInRange("--max", max, 1, MESSAGES_MAX);
-requireInRange("--batch", batch, 1, Limits.NATIVE_BATCH_MESSAGES);
+        requireInRange("--batch", batch, 1, Limits.NATIVE_BATCH_MESSAGES);
         requireInRange("--wait", waitSeconds, 0, WAIT_SECONDS_MAX);
         if (follows && output.writesOneMessage()) {
             throw usageError("--follow cannot be combined with --output");
@@ -126,29 +123,18 @@ requireInRange("--batch", batch, 1, Limits.NATIVE_BATCH_MESSAGES);
         }
     }
 
-    /** The first request does not wait and is not repeated, so that a wrong endpoint fails at once. */
+    /** The first request does not wait, so that a wrong endpoint fails at once. */
     private void follow(CmqClient client, Map<String, String> parameters, PrintWriter out) throws IOException {
         var left = spec.commandLine().getParseResult().hasMatchedOption("--max") ? max : Long.MAX_VALUE;
-        var hasResponded = false;
-        var isFailing = false;
+        var retries = new RequestRetries(commands.terminal(), spec.commandLine().getErr());
         while (left > 0) {
             try {
-                var messages = nextBatch(client, parameters, left, hasResponded ? FOLLOW_WAIT_SECONDS : 0);
-                hasResponded = true;
-                isFailing = false;
+                var messages = nextBatch(client, parameters, left, retries.hasResponded() ? FOLLOW_WAIT_SECONDS : 0);
+                retries.onResponse();
                 process(client, messages, out);
                 left -= messages.size(); // Messages that could not be deleted count when they are redelivered.
             } catch (CompletionException e) {
-                if (!hasResponded
-                        || !(CmqErrorResponseException.isTransient(e)
-                                || CmqErrorResponseException.is(e, CmqError.THROTTLED))) {
-                    throw e;
-                }
-                if (!isFailing) {
-                    spec.commandLine().getErr().println(Terminal.printable("will retry: " + FutureFailure.text(e)));
-                }
-                isFailing = true;
-                commands.terminal().await(RETRY_PAUSE);
+                retries.onFailure(e);
             }
         }
     }
@@ -166,8 +152,7 @@ requireInRange("--batch", batch, 1, Limits.NATIVE_BATCH_MESSAGES);
         }
     }
 
-    private List<ResponseRow> nextBatch(
-            CmqClient client, Map<String, String> parameters, long left, long waitSeconds) {
+    private List<ResponseRow> nextBatch(CmqClient client, Map<String, String> parameters, long left, long waitSeconds) {
         parameters.put("numOfMsg", Long.toString(Math.min(left, batch)));
         parameters.put("pollingWaitSeconds", Long.toString(waitSeconds));
         try {

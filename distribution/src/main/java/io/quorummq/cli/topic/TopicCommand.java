@@ -8,6 +8,7 @@ import io.quorummq.cli.client.CmqCommandSupport;
 import io.quorummq.cli.client.ListOptions;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.ListingReport;
+import io.quorummq.cli.queue.TailOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +19,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** The {@code topic list|show|create|set|delete} commands, which manage the topics of a running node. */
+/** The {@code topic list|show|create|set|delete|tail} commands, which manage the topics of a running node. */
 @Command(
         name = "topic",
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
-        description = "List, show, create, change and delete topics of a running node.")
+        description = "List, show, create, change, delete and tail topics of a running node.")
 public final class TopicCommand extends CmqCommand implements Runnable {
     private static final AttributeParser ATTRIBUTES =
             new AttributeParser("a topic", List.of("maxMsgSize", "filterType", "trace"), List.of());
@@ -35,7 +36,7 @@ public final class TopicCommand extends CmqCommand implements Runnable {
 
     @Override
     public void run() {
-        throw usageError("missing subcommand for topic: list, show, create, set or delete");
+        throw usageError("missing subcommand for topic: list, show, create, set, delete or tail");
     }
 
     @Command(
@@ -120,6 +121,14 @@ public final class TopicCommand extends CmqCommand implements Runnable {
                 spec,
                 (client, out) ->
                         client.call("DeleteTopic", Map.of("topicName", topic)).join());
+    }
+
+    @Command(
+            name = "tail",
+            mixinStandardHelpOptions = true,
+            description = "Show the messages that are published to a topic from now on, without subscribing.")
+    int tail(@Parameters(paramLabel = "TOPIC", description = "Topic name") String topic, @Mixin TailOptions tail) {
+        return tail.follow(commands, spec, "TailTopic", Map.of("topicName", topic));
     }
 
     private Map<String, String> parsed(String command, String topic, @Nullable List<String> attributes) {

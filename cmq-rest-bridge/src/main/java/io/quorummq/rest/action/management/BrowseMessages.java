@@ -24,8 +24,8 @@ public final class BrowseMessages implements Action {
     private static final int OFFSET_MAX = 10_000;
     private static final int LIMIT_DEFAULT = 20;
     private static final int LIMIT_MAX = 100;
-    private static final int BODY_DEFAULT = 4096;
-    private static final int BODY_MAX = 65_536;
+    static final int BODY_DEFAULT = 4096;
+    static final int BODY_MAX = 65_536;
 
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
@@ -52,7 +52,7 @@ public final class BrowseMessages implements Action {
         return Route.toAnyQueue(params);
     }
 
-    private static Map<String, Object> members(BrowsedMessage message, TenantName tenant) {
+    static Map<String, Object> members(BrowsedMessage message, TenantName tenant) {
         var members = new ResponseBuilder()
                 .put("msgId", message.id().toString())
                 .put("sentId", message.sentId())

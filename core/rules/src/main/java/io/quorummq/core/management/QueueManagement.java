@@ -8,6 +8,7 @@ import io.quorummq.core.remote.RemoteQueues;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -81,6 +82,15 @@ public interface QueueManagement {
 
     /** Fails with 4000/10750 if the broker's configuration depends on the queue. */
     void requireRemovable(String queue);
+
+    /**
+     * Returns new messages of a queue without changing it. A request that starts a tail completes at once. Cancel the
+     * future when the caller no longer waits for it.
+     */
+    CompletableFuture<TailPage> tailQueue(String queue, TailRequest request);
+
+    /** Works like {@link #tailQueue} for the messages that are published to a topic, which the caller has looked up. */
+    CompletableFuture<TailPage> tailTopic(String topic, TailRequest request);
 
     /** Deletes a queue that is not visible to CMQ actions. */
     CompletionStage<Void> remove(String queue);

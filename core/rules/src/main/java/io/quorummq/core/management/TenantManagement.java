@@ -10,9 +10,11 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.remote.RemoteQueues;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -128,6 +130,16 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
         return byAddress.remove(tenant.addressOf(queue));
     }
 
+    @Override
+    public CompletableFuture<TailPage> tailQueue(String queue, TailRequest request) {
+        return withTenantNames(byAddress.tailQueue(addressOf(queue), request));
+    }
+
+    @Override
+    public CompletableFuture<TailPage> tailTopic(String topic, TailRequest request) {
+        return withTenantNames(byAddress.tailTopic(tenant.addressOf(topic), request));
+    }
+
     private String addressOf(String name) {
         return name.isEmpty() || name.startsWith(OF_THE_BROKER) ? name : tenant.addressOf(name);
     }
@@ -148,6 +160,16 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
                         .map(event -> new DeadLetterEvent(
                                 event.time(), event.cause().withTenantNames(tenant), event.attempts()))
                         .toList());
+    }
+
+    private CompletableFuture<TailPage> withTenantNames(CompletableFuture<TailPage> next) {
+        var renamed = next.thenApply(page -> new TailPage(
+                page.messages().stream().map(this::withTenantNames).toList(),
+                page.missed(),
+                page.isInterrupted(),
+                page.cursor()));
+        BackgroundTasks.whenDone(renamed, (page, failure) -> next.cancel(false));
+        return renamed;
     }
 
     private DeadLetterGroup withTenantNames(DeadLetterGroup group) {

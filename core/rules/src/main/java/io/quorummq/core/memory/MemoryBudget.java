@@ -44,6 +44,8 @@ public record MemoryBudget(long heapBytes, long nodeHeapBytes) {
 
         /** Messages of other shards' queues on their way to consumers, and replies on their way to other shards. */
         MESSAGES_IN_TRANSIT(4),
+        /** The copies of new messages for the viewers of tails. */
+        TAILS(4),
         /** Large bodies that are being converted or decompressed, or whose converted form is not yet sent. */
         CONVERSIONS(25);
 

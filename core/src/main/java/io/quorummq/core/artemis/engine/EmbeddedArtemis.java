@@ -16,6 +16,7 @@ import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
 import io.quorummq.core.artemis.feature.half.HalfMessageEngine;
 import io.quorummq.core.artemis.feature.management.HistorySampler;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
+import io.quorummq.core.artemis.feature.management.TailEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.feature.push.PushQueues;
 import io.quorummq.core.artemis.feature.remote.RemoteEngine;
@@ -208,6 +209,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new PageTransactionCleaner(server, context.budget()),
                 new HalfMessageEngine(server, context, sendPolicy, server.answers(), permissions::mayManageItsTenant),
                 new ManagementEngine(server, context, permissions, sendPolicy, System::nanoTime),
+                new TailEngine(server, context.budget(), System::nanoTime),
                 new HistorySampler(server, context),
                 new MqttEngine(server, context, security, accounts, limits.texts(), incomingFlow.frameBytesMax()),
                 new ExternalLoginMonitor(server, security),

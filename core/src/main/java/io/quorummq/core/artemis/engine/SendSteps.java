@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.engine;
 
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.feature.management.ManagementEngine;
+import io.quorummq.core.artemis.feature.management.TailEngine;
 import io.quorummq.core.artemis.feature.outbox.OutboxEngine;
 import io.quorummq.core.artemis.feature.topic.TopicEngine;
 import io.quorummq.core.artemis.limit.ResourceLimitEngine;
@@ -71,9 +72,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
         var producerRules = new ProducerRulesPlugin(server, context.queues(), policy, context.clock());
         var duplicateIds = server.repeatedSends();
         var deletedQueues = new DeletedQueueSendGuard();
-        var oversized = new OversizedMessagePlugin(server, context.queues());
         var arrival = new ArrivalRules(router, policy.limits(), context.clock());
-        var transactionLimits = context.part(ResourceLimitEngine.class).transactions();
         var trace = context.part(TraceEngine.class).sendStep();
         var events = context.part(PluginEngine.class).sendStep();
         var topicRules = context.part(TopicEngine.class).sendStep();
@@ -109,7 +108,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 new SharedAddressRouter(server), // Keeps a queue and a topic of the same name apart.
                 context.part(RetroactiveWildcards.class), // Keeps the copy for a history from wildcards.
                 new MirroredDeadLetterPlugin(), // Restores the markers of a mirrored dead letter.
-                oversized, // Dead-letters a message from another broker that exceeds maxMsgSize.
+                new OversizedMessagePlugin(server, context.queues()), // Dead-letters one from another broker.
                 context.part(DisabledRoutes.class), // Rejects a message that needs an unreadable filter.
                 topicRules, // Rejects a message that an unreadable subscription would miss.
                 admissions, // Rejects a message for a tenant that is being deleted.
@@ -120,6 +119,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 context.part(SplitCheck.class).sendStep(), // Notes the tenants of an XA transaction.
                 events, // Prepares the events for listeners.
                 trace, // Prepares the trace events.
+                context.part(TailEngine.class), // Copies the message if somebody watches its queue or topic.
                 delays, // Replaces the queues of a delayed message with a bucket.
                 outboxes); // Removes the outbox, which has stored the message already.
 
@@ -128,9 +128,10 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
                 Phase.AFTER_STORE,
                 deletedQueues, // Fails the send if its queue was deleted meanwhile.
                 federation, // Waits until a federated message is durable.
-                transactionLimits, // Charges the memory to the transaction.
+                context.part(ResourceLimitEngine.class).transactions(), // Charges the memory to the transaction.
                 events, // Publishes the events once the message is durable.
                 trace, // Records the trace events likewise.
+                context.part(TailEngine.class), // Shows the copy likewise.
                 delays, // Schedules a delayed message likewise.
                 admissions, // Keeps the tenant from being deleted until the queue counts the message.
                 router); // Accounts for a message that a full address has dropped.

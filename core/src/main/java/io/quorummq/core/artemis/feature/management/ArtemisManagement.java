@@ -14,6 +14,8 @@ import io.quorummq.core.management.QueueManagement.BrowseRequest;
 import io.quorummq.core.management.QueueManagement.BrowseResult;
 import io.quorummq.core.management.QueueManagement.ClosedConsumer;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
+import io.quorummq.core.management.TailPage;
+import io.quorummq.core.management.TailRequest;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.remote.RemoteQueues;
@@ -21,6 +23,7 @@ import io.quorummq.core.thread.FutureExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -33,6 +36,7 @@ record ArtemisManagement(
         MoveRegistry running,
         DeadLetterCounter census,
         DeliveryManager deliveries,
+        TailEngine tails,
         FutureExecutor control,
         Function<Queue, CompletionStage<Void>> clear,
         LongSupplier nanoTime)
@@ -160,6 +164,16 @@ record ArtemisManagement(
             declarations().remove(name);
             return null;
         });
+    }
+
+    @Override
+    public CompletableFuture<TailPage> tailQueue(String name, TailRequest request) {
+        return tails.ofQueue(operator, name, request);
+    }
+
+    @Override
+    public CompletableFuture<TailPage> tailTopic(String name, TailRequest request) {
+        return tails.ofTopic(operator, name, request);
     }
 
     private Optional<RunningMove> findMove(String moveId) {

@@ -78,7 +78,16 @@ public final class ManagementEngine implements SendStep.Provider, ActiveMQServer
         var operator = operator(account, tenant);
         var deliveries = new DeliveryManager(
                 operator, context.part(DeliverySettings.class), context.part(AcknowledgementMonitor.class));
-        return new ArtemisManagement(operator, transfers, moves, census, deliveries, control, clear, nanoTime);
+        return new ArtemisManagement(
+                operator,
+                transfers,
+                moves,
+                census,
+                deliveries,
+                context.part(TailEngine.class),
+                control,
+                clear,
+                nanoTime);
     }
 
     private OperatorAccess operator(String account, Optional<TenantName> tenant) {

@@ -164,7 +164,7 @@ public final class Routing {
     }
 
     /** Returns whether the message is for one queue, which is then its target whatever its kind. */
-    boolean namesQueue() {
+    public boolean namesQueue() {
         return only != null
                 || (hasQueueId && !isRedirected)
                 || dropsQueueName

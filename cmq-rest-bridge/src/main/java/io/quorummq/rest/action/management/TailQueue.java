@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.management.TailPage;
+import io.quorummq.core.management.TailRequest;
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
+import java.util.concurrent.CompletableFuture;
+
+/** Shows the messages that arrive in a queue of any kind. */
+public final class TailQueue implements TailAction {
+    @Override
+    public CompletableFuture<TailPage> tail(CmqQueueService queues, RequestParams params, TailRequest request) {
+        return queues.management().tailQueue(params.required("queueName"), request);
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toAnyQueue(params);
+    }
+}

@@ -2,13 +2,17 @@
 package io.quorummq.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.json.Json;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Base64;
+import java.util.Map;
 
 /** Calls the REST API on a loopback port as one user. */
 public record RestUser(int port, Credential login) {
@@ -24,6 +28,16 @@ public record RestUser(int port, Credential login) {
                 .timeout(ShardedCluster.PATIENCE)
                 .method(words[0], HttpRequest.BodyPublishers.ofString(words.length > 2 ? words[2] : ""));
         return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Sends a request that must succeed, and returns its JSON response. Apostrophes in a body stand for quotation marks. */
+    ResponseRow json(String line) throws Exception {
+        var response = call(line.replace('\'', '"'));
+        assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
+        return new ResponseRow(
+                response.body().isEmpty()
+                        ? Map.of()
+                        : Json.parse(response.body().getBytes(UTF_8)));
     }
 
     public int status(String line) throws Exception {

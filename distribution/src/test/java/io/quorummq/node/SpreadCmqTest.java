@@ -137,6 +137,27 @@ final class SpreadCmqTest {
     }
 
     @Test
+    void publishIsTailedAndReceivedWithItsTopicOnOtherShards() {
+        create("mz-tailed");
+        call("CreateTopic topicName=m-tailed");
+        subscribe("m-tailed", "mz-tailed");
+        var tails = Stream.of("TailTopic topicName=m-tailed", "TailQueue queueName=mz-tailed")
+                .map(tail -> tail + " cursor=" + routed(tail).text("nextCursor"))
+                .toList();
+
+        call("PublishMessage topicName=m-tailed msgBody=news msgTag.1=a");
+
+        assertThat(tails)
+                .allSatisfy(tail ->
+                        assertThat(texts(routed(tail), "msgList", "topic")).containsExactly("m-tailed"));
+        assertThat(receive("mz-tailed").members())
+                .containsEntry("topic", "m-tailed")
+                .containsEntry("tags", List.of("a"));
+        assertThat(texts(call("DescribeConsumers queueName=mz-tailed"), "consumerList", "remoteAddress"))
+                .containsExactly("127.0.0.1");
+    }
+
+    @Test
     void queueIsServedByTheShardOfItsNameInAnyLetterCase() {
         var ids = Stream.of("a-own", "M-own", "mz-own")
                 .map(name -> call("CreateQueue queueName=" + name).text("queueId"))

@@ -365,7 +365,13 @@ final class RestApiTest {
         assertThat(call("GET " + subscription)).containsEntry("filterTags", List.of("eu"));
         assertThat(status("DELETE /topics/acme.news")).isEqualTo(409);
 
+        var ofTopic = "GET /topics/acme.news/tail?cursor="
+                + call("GET /topics/acme.news/tail").get("nextCursor");
+        var ofQueue = "GET /queues/inbox/tail?cursor="
+                + call("GET /queues/inbox/tail").get("nextCursor");
         call("POST /topics/acme.news/messages?tag=us&tag=eu", "one");
+        assertThat(members(call(ofTopic), "messages", "body")).containsExactly("one");
+        assertThat(members(call(ofQueue), "messages", "topic")).containsExactly("acme.news");
         call("DELETE " + subscription + "/filter-tags");
         call("POST /topics/acme.news/batch-publish", "{'messages': [{'body': 'two'}], 'tags': ['us']}");
 

@@ -4,7 +4,6 @@ package io.quorummq.rest.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.topic.ContentFormat;
-import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.RetryPolicy;
 import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.SubscriptionTarget;
@@ -329,7 +328,7 @@ final class TopicActionsTest {
 
     private List<String> bodies(String subscriptionId) {
         return fixture.broker.topics().toPush(subscriptionId).stream()
-                .map(PublishedMessage::body)
+                .map(message -> message.content().body())
                 .toList();
     }
 

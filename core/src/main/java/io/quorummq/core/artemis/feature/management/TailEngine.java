@@ -58,7 +58,7 @@ public final class TailEngine implements EnginePart, SendStep {
     private final long bytesMax;
 
     private final AtomicLong uncommittedBytes = new AtomicLong();
-    private final Set<CompletableFuture<TailPage>> polls = ConcurrentHashMap.newKeySet();
+    private final Set<TailPoll> polls = ConcurrentHashMap.newKeySet();
 
     /** By the ID of the queue or the address of the topic. Replaced as a whole, so that senders need no lock. */
     private volatile Map<Object, Watch> watched = Map.of();
@@ -104,19 +104,20 @@ public final class TailEngine implements EnginePart, SendStep {
         var buffer = watch(key, operator.tenants().owners().of(address.toString()));
         var position = buffer.positionOf(request.cursor());
         if (position.isEmpty()) {
+            var cursor = buffer.cursorAtEnd();
             Audit.log(operator.userId(), audited + (selector == null ? "" : " selector=" + request.selector()));
             return CompletableFuture.completedFuture(
-                    new TailPage(List.of(), 0, !request.cursor().isEmpty(), buffer.cursorAtEnd()));
+                    new TailPage(List.of(), 0, !request.cursor().isEmpty(), cursor));
         }
         synchronized (this) {
             requireOpen();
             if (thread == null) {
                 thread = server.getExecutorFactory().getExecutor();
             }
-            var result = new TailPoll(buffer, position.getAsLong(), request, selector, thread)
-                    .start(server.getScheduledPool());
-            polls.add(result);
-            BackgroundTasks.whenDone(result, (page, failure) -> polls.remove(result));
+            var poll = new TailPoll(buffer, position.getAsLong(), request, selector, thread);
+            var result = poll.start(server.getScheduledPool());
+            polls.add(poll);
+            BackgroundTasks.whenDone(result, (page, failure) -> polls.remove(poll));
             return result;
         }
     }
@@ -219,6 +220,6 @@ public final class TailEngine implements EnginePart, SendStep {
             isClosed = true;
             watched = Map.of();
         }
-        polls.forEach(poll -> poll.completeExceptionally(new BrokerClosedException()));
+        polls.forEach(TailPoll::abort);
     }
 }

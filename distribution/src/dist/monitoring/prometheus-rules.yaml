@@ -259,7 +259,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'An unconsumed message in {{ $labels.queue }} has used {{ $value | humanizePercentage }} of its retention'
-          description: 'The queue will delete it. Consume its messages, or raise msgRetentionSeconds with "quorummq queue set".'
+          description: 'The queue will delete it. Consume its messages, or raise retentionSeconds with "quorummq queue set".'
       - alert: QuorumMQForwardingStalled
         expr: max by (job, shard) (quorummq_outbox_oldest_age_seconds) > 300
         labels: {severity: warning}

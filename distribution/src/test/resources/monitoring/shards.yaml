@@ -176,7 +176,7 @@ tests:
           - exp_labels: {job: quorummq, queue: tasks, severity: warning}
             exp_annotations:
               summary: An unconsumed message in tasks has used 80% of its retention
-              description: The queue will delete it. Consume its messages, or raise msgRetentionSeconds with "quorummq queue set".
+              description: The queue will delete it. Consume its messages, or raise retentionSeconds with "quorummq queue set".
 
   - name: shards stay under-replicated while the leader of shard 0 changes
     interval: 1m

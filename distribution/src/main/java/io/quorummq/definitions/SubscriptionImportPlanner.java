@@ -118,8 +118,8 @@ record SubscriptionImportPlanner(ImportPlan plan) {
         if (needsKeys != hasKeys) {
             throw new IllegalArgumentException(
                     needsKeys
-                            ? "a bindingKey is required because the topic has filterType 2"
-                            : "a bindingKey requires a topic with filterType 2");
+                            ? "bindingKeys are required because the topic filters by routing keys"
+                            : "bindingKeys require a topic that filters by routing keys");
         }
         var target = TargetParams.target(params, false);
         var queue = target instanceof SubscriptionTarget.HttpTarget http

@@ -67,6 +67,28 @@ final class QueueOperatorCommandsTest {
     }
 
     @Test
+    void terminalHasTheNamesOfTheRestApiAndScriptsKeepThoseOfCmq() {
+        var terminal = shell.atTerminal(true);
+        shell.out("queue create named retentionSeconds=1h");
+        shell.out("topic create named-news");
+        shell.out("subscription create named-news all named filterTag=a filterTags=b");
+
+        assertThat(terminal.out("subscription show named-news all"))
+                .contains("filterTags", "[a, b]", "retryPolicy")
+                .doesNotContain("notify");
+        assertThat(shell.out("subscription show named-news all")).contains("filterTag ", "notifyStrategy");
+        assertThat(terminal.runExpecting(
+                                1, "queue set named deadLetterPolicy.queue=DLQ deadLetterPolicy.maxAgeSeconds=2h")
+                        .err())
+                .contains("deadLetterPolicy.maxAgeSeconds=7200", "less than retentionSeconds");
+        assertThat(terminal.runExpecting(1, "queue set named maxMsgSize=1").err())
+                .contains("maxMsgSize=1");
+        assertThat(shell.runExpecting(2, "queue set named size=1").err())
+                .contains("maxMessageBytes", "deadLetterPolicy.queue", " maxReceiveCount")
+                .doesNotContain("maxMsg");
+    }
+
+    @Test
     void listPrintsCountsOnTerminalAndNamesWhenPiped() {
         fill("listed.a", 1);
         fill("listed.b", 3);

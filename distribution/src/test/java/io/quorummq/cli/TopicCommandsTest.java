@@ -94,10 +94,10 @@ final class TopicCommandsTest {
         topic                                        | missing subcommand for topic: list, show, create, set, delete or tail
         topic set news filterType=1                  | the filterType of a topic cannot be changed
         topic set news                               | Missing required parameter: 'NAME=VALUE'
-        topic create news maxMsgHeapNum=1            | a topic has no attribute 'maxMsgHeapNum'; allowed: maxMsgSize, filterType
+        topic create news maxMsgHeapNum=1            | a topic has no attribute 'maxMsgHeapNum'; allowed: maxMessageBytes, filterType
         subscription                                 | missing subcommand for subscription: list, show, create, set, retry or delete
         subscription set news s                      | Missing required parameter: 'NAME=VALUE'
-        subscription set news s --no-tags filterTag=a | --no-tags and filterTag are mutually exclusive
+        subscription set news s --no-tags filterTag=a | --no-tags and filterTags are mutually exclusive
         subscription create news s q notifyStrategy=a notifyStrategy=b | notifyStrategy is given twice
         """)
     void reportsUsageErrorWithoutSendingRequest(String words, String told) {

@@ -164,6 +164,7 @@ final class ActionErrors {
 
     private static String renamed(Pattern name, String text, Map<String, String> names) {
         return name.matcher(text)
-                .replaceAll(found -> Matcher.quoteReplacement(names.getOrDefault(found.group(), found.group())));
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        names.getOrDefault(found.group(), AttributeSchemas.restName(found.group()))));
     }
 }

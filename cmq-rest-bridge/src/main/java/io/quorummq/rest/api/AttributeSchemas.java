@@ -15,6 +15,8 @@ import java.util.TreeMap;
 /** The attributes of queues, topics, subscriptions and tenants. Commands and definitions files accept these names too. */
 public final class AttributeSchemas {
 
+    private static final String POLICY_QUEUE = "deadLetterPolicy.queue";
+
     private static final Schema RATES = Schema.of(
             integer("maxRequestsPerSecond").as("maxQps").removable(),
             integer("maxBytesPerSecond").as("maxBps").removable());
@@ -75,13 +77,20 @@ public final class AttributeSchemas {
         return field == null ? name : field.actionName();
     }
 
-    /** Returns the REST name for the CMQ name of a queue's attribute, and any other name unchanged. */
+    /** Returns the REST name for the CMQ name of an attribute, and any other name unchanged. */
     public static String restName(String cmqName) {
-        return QUEUE.fields().stream()
-                .filter(field -> field.actionName().equals(cmqName))
-                .map(Field::name)
-                .findFirst()
+        return BY_NAME.entrySet().stream()
+                .filter(named -> named.getValue().actionName().equals(cmqName)
+                        && !named.getValue().name().equals(cmqName))
+                .map(Map.Entry::getKey)
+                .filter(name -> !name.equals(POLICY_QUEUE))
+                .findAny()
                 .orElse(cmqName);
+    }
+
+    /** Works like {@link #restName} for a queue, whose dead-letter queue is named differently from a subscription's. */
+    public static String restNameInQueue(String cmqName) {
+        return cmqName.equals(cmqName(POLICY_QUEUE)) ? POLICY_QUEUE : restName(cmqName);
     }
 
     /** Returns the CMQ form of an attribute's value, such as 2 for the {@code filterType} {@code routingKey}. */

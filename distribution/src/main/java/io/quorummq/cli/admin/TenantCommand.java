@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description = "List, show, create, limit and delete tenants of a running node.")
 public final class TenantCommand extends CmqCommand implements Runnable {
     private static final String LIMITS =
-            "Quotas: maxQps, maxBps, maxQueues, maxTopics, maxSubscriptions, maxConnections,"
+            "Quotas: maxRequestsPerSecond, maxBytesPerSecond, maxQueues, maxTopics, maxSubscriptions, maxConnections,"
                     + " maxLeased, maxDelayed; each takes a number or none";
     private static final List<String> QUOTAS =
             Stream.of(Quota.values()).map(Quota::parameter).toList();
@@ -69,7 +69,7 @@ public final class TenantCommand extends CmqCommand implements Runnable {
                 if (json) {
                     JsonPrinter.print(out, row.members());
                 } else {
-                    AttributePrinter.print(out, row.members(), name -> false);
+                    AttributePrinter.print(commands.terminal(), out, row.members(), name -> false);
                 }
             }
         });

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -20,11 +21,16 @@ import picocli.CommandLine.ParameterException;
  * @param of the kind of object that has the attributes, such as "a queue"
  * @param names the attributes that may be given once
  * @param lists the attributes that may be repeated, which the HTTP API numbers
+ * @param restName converts these CMQ names to the ones that users are shown
  */
-public record AttributeParser(String of, List<String> names, List<String> lists) {
+public record AttributeParser(String of, List<String> names, List<String> lists, UnaryOperator<String> restName) {
     private static final Set<String> OTHER_DURATIONS =
             Set.of("visibilityTimeout", "maxTimeToLive", "firstQueryInterval");
     private static final Set<String> SIZES = Set.of("maxMsgSize", "maxBps");
+
+    public AttributeParser(String of, List<String> names, List<String> lists) {
+        this(of, names, lists, AttributeSchemas::restName);
+    }
 
     /**
      * Returns the values keyed by their canonical CMQ names. The names of the REST API are accepted too. Names are matched case-insensitively; unknown and
@@ -37,11 +43,11 @@ public record AttributeParser(String of, List<String> names, List<String> lists)
             var name = equals < 0 ? word : word.substring(0, equals);
             var known = canonicalName(command, name);
             if (equals < 0) {
-                throw new ParameterException(command, known + " has no value; expected: " + known + "=VALUE");
+                throw new ParameterException(command, name + " has no value; expected: " + name + "=VALUE");
             }
             var key = lists.contains(known) ? known + "." + (count(values, known) + 1) : known;
             if (values.put(key, cmqValue(known, word.substring(equals + 1))) != null) {
-                throw new ParameterException(command, known + " is given twice");
+                throw new ParameterException(command, name + " is given twice");
             }
         }
         return values;
@@ -69,7 +75,9 @@ public record AttributeParser(String of, List<String> names, List<String> lists)
                 .orElseThrow(() -> new ParameterException(
                         command,
                         of + " has no attribute '" + name + "'; allowed: "
-                                + Stream.concat(names.stream(), lists.stream()).collect(Collectors.joining(", "))));
+                                + Stream.concat(names.stream(), lists.stream())
+                                        .map(restName)
+                                        .collect(Collectors.joining(", "))));
     }
 
     private static long count(Map<String, String> values, String list) {

@@ -37,7 +37,7 @@ public final class AttributePrinter {
             entry("activeMsgNum", "visible messages"),
             entry("inactiveMsgNum", "leased messages"),
             entry("delayMsgNum", "delayed messages"),
-            entry("rewindMsgNum", "replayable messages"),
+            entry("rewindMsgNum", "rewindable messages"),
             entry("halfMsgNum", "half messages"),
             entry("heldBackMsgNum", "held-back messages"),
             entry("minMsgTime", "oldest message"),
@@ -51,7 +51,7 @@ public final class AttributePrinter {
     private AttributePrinter() {}
 
     /**
-     * Prints a queue or topic. A terminal gets plain names and values with units, and scripts get CMQ's members.
+     * Prints a queue, topic, subscription or tenant. A terminal gets the names of the REST API and values with units, and scripts get CMQ's members.
      *
      * @param isNone tests whether the named attribute has a numeric value that means "none"
      */
@@ -72,7 +72,9 @@ public final class AttributePrinter {
             }
         });
         print(out, facts, name -> false);
-        out.println();
+        if (!facts.isEmpty()) {
+            out.println();
+        }
         print(out, attributes, name -> false);
     }
 

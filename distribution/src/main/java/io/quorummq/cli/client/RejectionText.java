@@ -27,6 +27,10 @@ final class RejectionText {
             entry(CmqError.UNKNOWN_ACTION, "this node or its leader is older than this command"),
             entry(CmqError.OUT_OF_RANGE, "%s is out of range"),
             entry(CmqError.WRONG_TYPE, "%s has an invalid value"),
+            entry(CmqError.BATCH_SIZE, "the batch is too large"),
+            entry(CmqError.TAGS, "invalid tags"),
+            entry(CmqError.TOO_MANY_FILTER_TAGS, "too many tags"),
+            entry(CmqError.TOO_MANY_BINDING_KEYS, "too many binding keys"),
             entry(CmqError.MISSING_PARAMETER, "%s is required"),
             entry(CmqError.SECRET_ID_UNKNOWN, "the user does not exist"),
             entry(CmqError.AUTHENTICATION_FAILED, "the key is wrong, or this machine's clock differs from the node's"),
@@ -57,30 +61,38 @@ final class RejectionText {
             entry(CmqError.TOPIC_HAS_SUBSCRIPTIONS, "the topic still has subscriptions"),
             entry(CmqError.NOBODY_MATCHES, "no subscription matches the message"));
 
+    /** Matches the words that can be the name of an attribute, but not a value. */
+    private static final Pattern ATTRIBUTE = Pattern.compile("(?<![=\\w.-])[a-z]+[A-Z]\\w*");
+
     private RejectionText() {}
 
     /**
      * Returns the error in plain English, followed by CMQ's code.
      *
-     * @param words the command line, whose attribute names replace those of CMQ
+     * @param words the command line, whose attribute names are repeated. Others are named as in the REST API.
      * @param advice an explanation to append, without the part that repeats the error
      */
     static String of(CmqErrorResponseException rejection, List<String> words, String advice) {
         var plain = inPlainEnglish(rejection);
-        var text = plain;
-        for (var word : words) {
-            var typed = word.substring(0, Math.max(0, word.indexOf('=')));
-            var ofCmq = AttributeSchemas.cmqName(typed);
-            if (!ofCmq.equals(typed)) {
-                text = text.replaceAll("\\b" + Pattern.quote(ofCmq) + "\\b", Matcher.quoteReplacement(typed));
-            }
-        }
+        var text = ATTRIBUTE
+                .matcher(plain)
+                .replaceAll(found -> Matcher.quoteReplacement(nameOf(found.group(), rejection.action(), words)));
         var more = Stream.of(advice.split("[;:] ", 0))
                 .filter(part -> !part.isEmpty() && !plain.startsWith(part))
                 .map(part -> "; " + part)
                 .collect(Collectors.joining());
         return "quorummq: " + text + more + "; code " + rejection.code()
                 + (rejection.code() < FAILURES ? "" : ", request ID " + rejection.requestId());
+    }
+
+    private static String nameOf(String cmqName, String action, List<String> words) {
+        return words.stream()
+                .map(word -> word.substring(0, Math.max(0, word.indexOf('='))))
+                .filter(typed -> AttributeSchemas.cmqName(typed).equals(cmqName))
+                .findFirst()
+                .orElseGet(() -> action.contains("Queue")
+                        ? AttributeSchemas.restNameInQueue(cmqName)
+                        : AttributeSchemas.restName(cmqName));
     }
 
     private static String inPlainEnglish(CmqErrorResponseException rejection) {

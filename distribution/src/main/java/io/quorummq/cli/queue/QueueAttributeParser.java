@@ -7,6 +7,7 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.rest.action.queue.AttributeParams;
+import io.quorummq.rest.api.AttributeSchemas;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,8 @@ final class QueueAttributeParser {
                             OF_POLICY.stream())
                     .flatMap(names -> names)
                     .toList(),
-            List.of());
+            List.of(),
+            AttributeSchemas::restNameInQueue);
 
     private QueueAttributeParser() {}
 
@@ -76,7 +78,8 @@ final class QueueAttributeParser {
                 if (OF_POLICY.contains(change.getKey())) {
                     throw new ParameterException(
                             command,
-                            change.getKey() + " has no value; use " + POLICY + "=none to remove the whole policy");
+                            AttributeSchemas.restNameInQueue(change.getKey()) + " has no value; use " + POLICY
+                                    + "=none to remove the whole policy");
                 }
                 change.setValue(NONE);
             }

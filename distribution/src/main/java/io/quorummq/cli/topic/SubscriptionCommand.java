@@ -48,10 +48,9 @@ public final class SubscriptionCommand extends CmqCommand implements Runnable {
             Stream.concat(Stream.of("endpoint"), NAMES.stream()).toList(),
             LISTS);
     private static final String ATTRIBUTES =
-            "The user on whose permission it delivers: owner. Message filter: filterTag or bindingKey, up to five"
-                    + " times. For an HTTP endpoint also:"
-                    + " notifyStrategy (EXPONENTIAL_DECAY_RETRY, BACKOFF_RETRY), notifyContentFormat (JSON,"
-                    + " SIMPLIFIED, CLOUDEVENTS_BINARY, CLOUDEVENTS_STRUCTURED), deadLetterQueueName and"
+            "The user on whose permission it delivers: owner. Message filter: filterTags or bindingKeys, repeated for each"
+                    + " value. For an HTTP endpoint also: retryPolicy (EXPONENTIAL_DECAY_RETRY, BACKOFF_RETRY), contentFormat (JSON,"
+                    + " SIMPLIFIED, CLOUDEVENTS_BINARY, CLOUDEVENTS_STRUCTURED), deadLetterQueue and"
                     + " signatureKey (none removes either), ordered and includeMetadata (0 or 1)";
 
     private final ConfirmationPrompt consent;
@@ -136,7 +135,7 @@ public final class SubscriptionCommand extends CmqCommand implements Runnable {
             } else {
                 // CMQ returns the tags under two names, so drop one of them.
                 members.remove("filterTags");
-                AttributePrinter.print(out, members, name -> false);
+                AttributePrinter.print(commands.terminal(), out, members, name -> false);
             }
         });
     }
@@ -194,7 +193,7 @@ public final class SubscriptionCommand extends CmqCommand implements Runnable {
             throw new ParameterException(command, "Missing required parameter: 'NAME=VALUE'");
         }
         if (noTags && changes.keySet().stream().anyMatch(name -> name.startsWith("filterTag."))) {
-            throw new ParameterException(command, "--no-tags and filterTag are mutually exclusive");
+            throw new ParameterException(command, "--no-tags and filterTags are mutually exclusive");
         }
         return commands.run(spec, (client, out) -> {
             var parameters = nameParameters(topic, subscription);

@@ -81,8 +81,8 @@ public final class TopicCommand extends CmqCommand implements Runnable {
                             index = "1..*",
                             arity = "0..*",
                             paramLabel = "NAME=VALUE",
-                            description = "Attributes: maxMsgSize, filterType (subscriptions filter by 1:"
-                                    + " tags, the default, or 2: routing keys), trace")
+                            description =
+                                    "Attributes: maxMessageBytes, filterType (tags, the default, or routingKey), trace")
                     @Nullable
                     List<String> attributes) {
         var parameters = parsed("create", topic, attributes);
@@ -99,13 +99,13 @@ public final class TopicCommand extends CmqCommand implements Runnable {
                             index = "1..*",
                             arity = "1..*",
                             paramLabel = "NAME=VALUE",
-                            description = "Attributes: maxMsgSize, trace")
+                            description = "Attributes: maxMessageBytes, trace")
                     List<String> attributes) {
         var parameters = parsed("set", topic, attributes);
         if (parameters.containsKey("filterType")) {
             throw new ParameterException(
                     spec.subcommands().getOrDefault("set", spec.commandLine()),
-                    "the filterType of a topic cannot be changed; allowed: maxMsgSize=VALUE," + " trace=VALUE");
+                    "the filterType of a topic cannot be changed; allowed: maxMessageBytes=VALUE, trace=VALUE");
         }
         return commands.run(
                 spec,

@@ -205,7 +205,7 @@ class CmqCommandSupportTest {
             for (var command : List.of("create", "set")) {
                 assertThat(run(server, ENVIRONMENT, "", "queue", command, "vt", "visibilityTimeout=5", "nonsense=7"))
                         .isEqualTo(2);
-                assertThat(err.toString()).contains("nonsense", "maxMsgHeapNum", "deadLetterPolicy");
+                assertThat(err.toString()).contains("nonsense", "maxMessages", "deadLetterPolicy");
             }
             assertThat(run(server, ENVIRONMENT, "", "queue", "set", "vt", "maxMsgSize=2048", "MAXMSGSIZE=4096"))
                     .isEqualTo(2);
@@ -219,7 +219,7 @@ class CmqCommandSupportTest {
         try (var server = FakeCmqServer.answering(OK + ",\"rewindMsgNum\":1,\"rewindmsgNum\":1,\"qps\":5000}")) {
             isTerminal = true;
             run(server, ENVIRONMENT, "", "queue", "show", "orders");
-            assertThat(out.toString().lines()).containsExactly("replayable messages  1", "");
+            assertThat(out.toString().lines()).containsExactly("rewindable messages  1", "");
 
             isTerminal = false;
             run(server, ENVIRONMENT, "", "queue", "show", "orders");

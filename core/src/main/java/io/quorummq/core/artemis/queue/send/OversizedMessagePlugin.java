@@ -74,7 +74,7 @@ public final class OversizedMessagePlugin implements SendStep {
             }
         } catch (Exception e) {
             LOG.error(
-                    "Failed to apply maxMsgSize to message {} from another broker to address {}; it is not dead-lettered",
+                    "Failed to apply maxMessageBytes to message {} from another broker to address {}; it is not dead-lettered",
                     message.getMessageID(),
                     message.getAddress(),
                     e);
@@ -96,7 +96,7 @@ public final class OversizedMessagePlugin implements SendStep {
             MessageRouter.of(server).routingOf(message, context).replacedByDeadLetter();
         }
         LOG.warn(
-                "Queue {}: message {} from another broker is larger than maxMsgSize; {}",
+                "Queue {}: message {} from another broker is larger than maxMessageBytes; {}",
                 queue.getName(),
                 message.getMessageID(),
                 isMoved ? "it was dead-lettered" : "it is accepted because no dead-letter queue takes it");

@@ -88,7 +88,8 @@ final class Suspects {
     }
 
     private static boolean isSuspect(MessageReference ref) {
-        return Suspicion.of(ref) instanceof Suspicion suspicion && suspicion.crashTime != null;
+        var suspicion = Suspicion.of(ref);
+        return suspicion != null && suspicion.crashTime != null;
     }
 
     /** Notes that a consumer was lost with this message and others. */

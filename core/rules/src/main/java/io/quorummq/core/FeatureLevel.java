@@ -56,7 +56,7 @@ public interface FeatureLevel {
     /** The level at which a queue has a back-off and parts of a dead-letter policy, and failures are reported and recorded. */
     int RETRY_POLICIES = 7;
 
-    /** The level at which the copy for a subscribed queue records its topic. */
+    /** The level at which an HTTP publish and the copy for a subscribed queue record their topic. */
     int SOURCE_TOPICS = 7;
 
     /** The level at which a subscription may have more tags and binding keys, and longer keys, than CMQ allows. */

@@ -70,7 +70,7 @@ public final class ArtemisTopics implements TopicBroker {
         this.deliveries = deliveries;
         this.permissions = permissions;
         this.clock = context.clock();
-        this.publisher = new CmqTopicPublisher(server, engine.subscribers(), policy, repeatedSends, clock);
+        this.publisher = new CmqTopicPublisher(server, engine.subscribers(), policy, repeatedSends, context);
         this.policies = context.part(PluginEngine.class);
         this.counts = new ProvisionalCounts(context);
         this.control = control;

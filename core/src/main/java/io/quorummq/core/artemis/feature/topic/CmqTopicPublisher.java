@@ -2,6 +2,8 @@
 package io.quorummq.core.artemis.feature.topic;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
@@ -14,6 +16,7 @@ import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.storage.commit.IdempotentSender;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
+import io.quorummq.core.artemis.storage.message.SourceTopic;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.topic.PublishedMessage;
@@ -43,18 +46,20 @@ final class CmqTopicPublisher {
     private final SendPolicy policy;
     private final IdempotentSender idempotent;
     private final InstantSource clock;
+    private final FeatureLevel level;
 
     CmqTopicPublisher(
             ActiveMQServer server,
             SubscriberValidator subscribers,
             SendPolicy policy,
             DuplicateSendHandler repeatedSends,
-            InstantSource clock) {
+            EngineContext context) {
         this.server = server;
         this.subscribers = subscribers;
         this.policy = policy;
         this.idempotent = new IdempotentSender(server, repeatedSends);
-        this.clock = clock;
+        this.clock = context.clock();
+        this.level = context.level();
     }
 
     CompletableFuture<List<MessageId>> publish(TopicName topic, List<PublishedMessage> messages) {
@@ -99,8 +104,13 @@ final class CmqTopicPublisher {
     }
 
     private Message toMessage(PublishedMessage message, MessageId id, MessageId visibleId, SimpleString address) {
-        return new ApiMessageEncoder(server, clock, policy::ownerOf)
+        var encoded = new ApiMessageEncoder(server, clock, policy::ownerOf)
                 .forTopic(message, id.value(), visibleId, address, MessageLabels.properties(message));
+        // Its routing type, which would identify the topic, is not stored.
+        if (level.allows(FeatureLevel.SOURCE_TOPICS)) {
+            SourceTopic.note(encoded, address);
+        }
+        return encoded;
     }
 
     private void check(SimpleString address, List<PublishedMessage> messages, List<Message> made) throws Exception {

@@ -12,7 +12,7 @@ public final class InternalProperties {
     /** The property in which the broker records when a message arrived. It is not meant for consumers. */
     public static final SimpleString ENQUEUED = SimpleString.of(PREFIX + "ENQUEUED");
 
-    /** The property in which the copy for a subscribed queue records the address of its topic. */
+    /** The property in which a published message may record the address of its topic. */
     public static final SimpleString TOPIC = SimpleString.of(PREFIX + "TOPIC");
 
     private InternalProperties() {}

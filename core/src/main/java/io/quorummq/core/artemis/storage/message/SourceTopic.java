@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class SourceTopic {
     private SourceTopic() {}
 
-    /** Records the topic in a copy that gets the address of a subscribed queue. */
-    public static void note(Message copy, SimpleString topic) {
-        copy.putExtraBytesProperty(InternalProperties.TOPIC, topic.toString().getBytes(StandardCharsets.UTF_8));
+    /** Records the topic in a message whose address and routing type will not reveal it. */
+    public static void note(Message message, SimpleString topic) {
+        message.putExtraBytesProperty(InternalProperties.TOPIC, topic.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Removes the topic of a message that a core client has received and sends on. */

@@ -160,7 +160,7 @@ final class DefinitionsExportImportTest {
         queues | {'queueName':'a','deadLetterPolicy':{'deadLetterQueue':'b','policy':0,'maxReceiveCount':1}} | queue b exists neither
         queues | {'queueName':'a','deadLetterPolicy':{'deadLetterQueue':'a','policy':0,'maxReceiveCount':1}} | nest
         subscriptions | {'topicName':'good','subscriptionName':'s','protocol':'queue','endpoint':'b'} | queue b exists neither
-        subscriptions | {'topicName':'good','subscriptionName':'s','protocol':'queue','endpoint':'DLQ','bindingKey':['a']} | filterType 2
+        subscriptions | {'topicName':'good','subscriptionName':'s','protocol':'queue','endpoint':'DLQ','bindingKey':['a']} | filters by routing keys
         users  | {'secretId':'few'}                                 | needs a grant
         users  | {'secretId':'a b'}                                 | is not allowed
         users  | {'secretId':'a','secretKey':unquotedKey}           | unquoted text

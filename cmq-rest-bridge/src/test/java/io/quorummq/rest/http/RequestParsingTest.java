@@ -179,7 +179,7 @@ final class RequestParsingTest {
 
     @Test
     void rejectsTooManyParameters() {
-        var form = IntStream.range(0, 300).mapToObj(i -> "k" + i + "=").collect(Collectors.joining("&"));
+        var form = IntStream.range(0, 1300).mapToObj(i -> "k" + i + "=").collect(Collectors.joining("&"));
 
         assertThat(cmq.postRaw("/v2/index.php", form))
                 .extractingByKey("message")

@@ -57,7 +57,7 @@ final class RestRequestsTest {
             POST /queues/orders/receive?wait=1                     |   | Unknown query parameter wait (allowed: waitSeconds,
             POST /queues/orders/receive?waitSeconds=99             |   | out of range (waitSeconds=99, allowed: 0 to 30)
             POST /queues/orders/receive?waitSeconds=numOfMsg       |   | wrong type or format (waitSeconds=numOfMsg)
-            POST /queues/orders/receive?maxMessages=17             |   | (maxMessages=17
+            POST /queues/orders/receive?maxMessages=1001           |   | (maxMessages=1001
             POST /queues/orders/receive?maxMessages=1&maxMessages=2 |  | allowed: one value
             POST /queues/orders/receive                | waitSeconds=5 | must be one JSON object
             POST /queues/orders/receive           | {"maxMessages": 5} | It must be given as a query parameter

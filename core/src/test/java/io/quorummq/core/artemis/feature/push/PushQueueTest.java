@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.engine.SettableClock;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.engine.TestTopics;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.push.PushMessage;
@@ -260,6 +261,18 @@ class PushQueueTest {
             assertThat(message.published()).isEqualTo(clock.instant().truncatedTo(ChronoUnit.MILLIS));
             now(queue.delete(message));
         }
+    }
+
+    @Test
+    void delayedMessageIsNotTooOldWhenItIsDue() {
+        var queue = subscribed("delayed", Optional.empty());
+        topics.publish(
+                "delayed",
+                new PublishedMessage(new NewMessage("late", Duration.ofDays(2)), Tags.NONE, Optional.empty()));
+
+        clock.advance(Duration.ofDays(2));
+
+        assertThat(take(queue).body().get().text()).isEqualTo("late");
     }
 
     @Test

@@ -45,7 +45,7 @@ public final class CoreEncodingValidator {
         }
     }
 
-    private static void map(ByteBuf in, String part) {
+    static void map(ByteBuf in, String part) {
         if (in.readByte() == DataConstants.NULL) {
             return;
         }
@@ -94,7 +94,7 @@ public final class CoreEncodingValidator {
         }
     }
 
-    private static void bytes(ByteBuf in, String part) {
+    static void bytes(ByteBuf in, String part) {
         var length = in.readInt();
         if (length < 0 || length > in.readableBytes()) {
             throw UnsafeEncodingException.tooLong(part, length, in.readableBytes());

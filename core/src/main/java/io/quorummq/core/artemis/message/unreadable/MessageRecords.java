@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.message.unreadable;
 import io.quorummq.core.artemis.message.PriorityLimit;
 import io.quorummq.core.artemis.message.convert.CopyableAmqpMessage;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
+import io.quorummq.core.artemis.message.decode.RecordLengthValidator;
+import io.quorummq.core.artemis.message.decode.UnsafeEncodingException;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
@@ -67,12 +69,14 @@ public final class MessageRecords {
         AMQPMessagePersisterV4.theInstance = new AMQPMessagePersisterV4() {
             @Override
             public Message decode(ActiveMQBuffer record, Message unused, CoreMessageObjectPools pools) {
+                RecordLengthValidator.check(getID(), record);
                 return asStored(super.decode(record, unused, pools));
             }
         };
         AMQPLargeMessagePersisterV2.theInstance = new AMQPLargeMessagePersisterV2() {
             @Override
             public Message decode(ActiveMQBuffer record, Message unused, CoreMessageObjectPools pools) {
+                RecordLengthValidator.check(getID(), record);
                 return asStored(super.decode(record, unused, pools));
             }
         };
@@ -88,8 +92,18 @@ public final class MessageRecords {
         return MessagePersister.getInstance().decode(record, null, null);
     }
 
+    /** Decodes a record that a user has supplied. Throws an unchecked exception unless the result is readable and safe to decode. */
+    public static Message decodeUntrusted(byte[] record, StorageManager storage) {
+        var message = MessagePersister.getInstance().decode(ActiveMQBuffers.wrappedBuffer(record), null, null, storage);
+        MessageProbe.faultOf(message).ifPresent(fault -> {
+            throw new UnsafeEncodingException(fault);
+        });
+        return message;
+    }
+
     /** The record is in memory and its checksum is verified, so a failure here is never one of the disk. */
     private static Message decodeOrReplace(byte persister, ActiveMQBuffer record, Supplier<Message> decoder) {
+        RecordLengthValidator.check(persister, record);
         var start = record.readerIndex();
         try {
             var message = decoder.get();

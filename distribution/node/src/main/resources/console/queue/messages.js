@@ -71,7 +71,13 @@ function Page({ selection, state, total }) {
   const { offset } = page();
   const query = useQuery(
     "BrowseMessages",
-    { ...selection, state, offset, limit: PAGE_ROWS, bodyLength: PREVIEW_LENGTH },
+    {
+      ...selection,
+      state: state === "delayed" ? "delayed,backing-off" : state,
+      offset,
+      limit: PAGE_ROWS,
+      bodyLength: PREVIEW_LENGTH,
+    },
     { live: false },
   );
   const unfinished = html`<p class="notice">Only the head of the queue was searched. Later messages may also match.</p>`;

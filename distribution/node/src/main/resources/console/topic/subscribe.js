@@ -44,7 +44,7 @@ function HttpInputs({ initial, isSigned }) {
 function Inputs({ initial, filter, hasBindingKeys, isSigned }) {
   const [isHttp, setHttp] = useState(isUrl(initial.endpoint));
   const filterHint = hasBindingKeys
-    ? "One per line, up to five. * matches one word and # any number of words."
+    ? "One per line. * matches one word and # any number of words."
     : "One per line. Without tags, the subscription receives every message.";
   return html`
     <${Field} label="Endpoint" name="endpoint" required initial=${initial.endpoint}

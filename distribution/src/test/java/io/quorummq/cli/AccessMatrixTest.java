@@ -281,7 +281,8 @@ final class AccessMatrixTest {
     }
 
     private void expect(Credential user, String access) throws Exception {
-        var has = Set.of(("nothing " + access).split(" "));
+        var has = Set.of(
+                ("nothing " + access + (access.matches(".*(send|consume).*") ? " send-or-consume" : "")).split(" "));
         var anonymous = ConsoleClient.of(node.consoleUrl().getAuthority());
         var console = has.contains("login") ? anonymous.loggedIn(user) : anonymous;
         createFixture(user);

@@ -190,7 +190,7 @@ final class QueueOperatorCommandsTest {
         assertThat(bodies("browsed")).hasSize(130).doesNotHaveDuplicates();
         assertThat(shell.runExpecting(0, "queue browse browsed --offset 5 --limit 2")
                         .err())
-                .contains("--offset 7");
+                .contains("examined 7 of 130 messages", "--cursor ");
         assertThat(shell.out("queue browse browsed --selector", "n = 7"))
                 .containsOnlyOnce("message ")
                 .containsPattern("property +n=7")

@@ -20,7 +20,7 @@ public record RestUser(int port, Credential login) {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /** Sends a request that is written as its method, its path and an optional body, separated by spaces. */
-    HttpResponse<String> call(String line) throws Exception {
+    public HttpResponse<String> call(String line) throws Exception {
         var words = line.split(" ", 3);
         var basic = Base64.getEncoder().encodeToString((login.secretId() + ":" + login.secretKey()).getBytes(UTF_8));
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1" + words[1]))

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.content;
 
+import static org.awaitility.Awaitility.await;
+
 import io.quorummq.content.Route.Step;
 import io.quorummq.model.Client.RejectedException;
 import io.quorummq.upgrade.ReleaseFixtures;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -144,6 +147,9 @@ final class SearchRound {
         // This also waits for the shards to serve.
         node.count(route.first());
         node.count(route.last());
+        if (release == null && route.batch() % 2 == 1) {
+            exportAndImport(node, route);
+        }
         var missing = new TreeSet<>(confirmed.get(route));
         for (var connection = 1; ; connection++) {
             var mayRepeat = connection > 1;
@@ -178,6 +184,22 @@ final class SearchRound {
         }
         if (dead > missing.size() || (missing.isEmpty() && node.count(route.last()) > 0)) {
             failures.add("messages are left over", route.toString(), state);
+        }
+    }
+
+    /** Replaces the messages of the route with those that an import restores. */
+    private void exportAndImport(SearchNode node, Route route) throws Exception {
+        var queues = Stream.of(route.rejecting(), route.last()).distinct().toList();
+        await().pollInSameThread()
+                .atMost(SILENCE_MAX)
+                .until(() -> node.count(route.last()) + (queues.size() > 1 ? node.count(route.rejecting()) : 0)
+                        == confirmed.get(route).size());
+        for (var queue : queues) {
+            var file = node.home().resolveSibling(queue + ".jsonl");
+            node.run("queue", "export", queue, file.toString(), "--state=all");
+            node.run("queue", "purge", queue, "--yes");
+            node.run("queue", "import", queue, file.toString());
+            Files.delete(file);
         }
     }
 

@@ -82,6 +82,7 @@ final class RestApiTest {
         manageQueue();
         controlLeases();
         redriveAndDiscard();
+        changeAndExportDelayed();
         manageQuarantine();
         rewindAndTrace();
         publishToSubscription();
@@ -330,6 +331,22 @@ final class RestApiTest {
                 .containsEntry("skipped", 1);
         assertThat(status("POST" + path + "/discard")).isEqualTo(400);
         assertThat(call("POST" + path + "/discard", "{'all': true}")).isEqualTo(Map.of("messages", 40, "skipped", 0));
+    }
+
+    private static void changeAndExportDelayed() throws Exception {
+        call("PUT /queues/later");
+        var path = "POST /queues/later/messages";
+        call(path + "/" + call(path + "?delaySeconds=60", "one").get("id") + "/cancel");
+        call(path + "/" + call(path + "?delaySeconds=60", "two").get("id") + "/reschedule?delaySeconds=3600");
+
+        var lines =
+                checked("GET /queues/later/export?state=delayed", new byte[0]).body();
+
+        assertThat(Json.parse(checked("POST /queues/later/import", lines).body()))
+                .containsEntry("imported", 1);
+        assertThat(members(call("GET /queues/later/messages?state=all&text=two"), "messages", "state"))
+                .containsExactly("delayed", "delayed");
+        call("DELETE /queues/later");
     }
 
     private static void rewindAndTrace() throws Exception {

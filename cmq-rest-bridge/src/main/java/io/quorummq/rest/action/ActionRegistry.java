@@ -3,6 +3,7 @@ package io.quorummq.rest.action;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.rest.action.management.BrowseMessages;
+import io.quorummq.rest.action.management.CancelMessage;
 import io.quorummq.rest.action.management.CancelMove;
 import io.quorummq.rest.action.management.CloseConnection;
 import io.quorummq.rest.action.management.CloseConsumer;
@@ -22,13 +23,16 @@ import io.quorummq.rest.action.management.DescribeTenants;
 import io.quorummq.rest.action.management.DescribeTopics;
 import io.quorummq.rest.action.management.DiscardMessages;
 import io.quorummq.rest.action.management.DiscardQuarantined;
+import io.quorummq.rest.action.management.ExportMessages;
 import io.quorummq.rest.action.management.ExportQuarantined;
+import io.quorummq.rest.action.management.ImportMessages;
 import io.quorummq.rest.action.management.ListQuarantined;
 import io.quorummq.rest.action.management.MoveMessages;
 import io.quorummq.rest.action.management.PauseQueue;
 import io.quorummq.rest.action.management.PurgeQueue;
 import io.quorummq.rest.action.management.PutMessage;
 import io.quorummq.rest.action.management.RemoveQueue;
+import io.quorummq.rest.action.management.RescheduleMessage;
 import io.quorummq.rest.action.management.ResumeQueue;
 import io.quorummq.rest.action.management.RetryQuarantined;
 import io.quorummq.rest.action.management.SetAckTimeout;
@@ -95,6 +99,47 @@ public final class ActionRegistry {
     private static final List<Action> BETWEEN_SHARDS = List.of(
             new FindQueue(), new Locate(), new ListReferences(), new UnsubscribeQueue(), new DiscardWaitingMessages());
 
+    private static final List<Action> MANAGEMENT = List.of(
+            new DescribeSubscriptions(),
+            new DescribeHistory(),
+            new DescribeAddressSettings(),
+            new DescribeDefaults(),
+            new DescribeOverview(),
+            new DescribeQueues(),
+            new DescribeTopics(),
+            new DescribeConsumers(),
+            new DescribeConnections(),
+            new DescribeDeadLetters(),
+            new BrowseMessages(),
+            new MoveMessages(),
+            new DiscardMessages(),
+            new ExportMessages(),
+            new ImportMessages(),
+            new CancelMessage(),
+            new RescheduleMessage(),
+            new DescribeMoves(),
+            new CancelMove(),
+            new ListQuarantined(),
+            new ExportQuarantined(),
+            new RetryQuarantined(),
+            new DiscardQuarantined(),
+            new PurgeQueue(),
+            new PauseQueue(),
+            new ResumeQueue(),
+            new SetAckTimeout(),
+            new CloseConsumer(),
+            new CloseConnection(),
+            new PutMessage(),
+            new TailQueue(),
+            new TailTopic(),
+            new DeclareQueue(),
+            new DeclareTopic(),
+            new RemoveQueue(),
+            new CreateTenant(),
+            new SetTenantAttributes(),
+            new DeleteTenant(),
+            new DescribeTenants());
+
     private final Map<String, Action> byName;
 
     /**
@@ -144,44 +189,11 @@ public final class ActionRegistry {
                 new SetSubscriptionAttributes(),
                 new ClearSubscriptionFilterTags(),
                 new Unsubscribe(),
-                new RetrySubscription(),
-                new DescribeSubscriptions(),
-                new DescribeHistory(),
-                new DescribeAddressSettings(),
-                new DescribeDefaults(),
-                new DescribeOverview(),
-                new DescribeQueues(),
-                new DescribeTopics(),
-                new DescribeConsumers(),
-                new DescribeConnections(),
-                new DescribeDeadLetters(),
-                new BrowseMessages(),
-                new MoveMessages(),
-                new DiscardMessages(),
-                new DescribeMoves(),
-                new CancelMove(),
-                new ListQuarantined(),
-                new ExportQuarantined(),
-                new RetryQuarantined(),
-                new DiscardQuarantined(),
-                new PurgeQueue(),
-                new PauseQueue(),
-                new ResumeQueue(),
-                new SetAckTimeout(),
-                new CloseConsumer(),
-                new CloseConnection(),
-                new PutMessage(),
-                new TailQueue(),
-                new TailTopic(),
-                new DeclareQueue(),
-                new DeclareTopic(),
-                new RemoveQueue(),
-                new CreateTenant(),
-                new SetTenantAttributes(),
-                new DeleteTenant(),
-                new DescribeTenants());
-        byName = Stream.concat(all.stream(), new V3Actions().all().stream())
-                .collect(Collectors.toUnmodifiableMap(action -> lower(action.name()), Function.identity()));
+                new RetrySubscription());
+        byName = Stream.of(all, MANAGEMENT, new V3Actions().all())
+                .<Action>flatMap(List::stream)
+                .collect(Collectors.toMap(action -> lower(action.name()), Function.identity()));
+        SelectionActions.ALIASES.forEach((name, alias) -> byName.put(lower(alias), named(name)));
     }
 
     /** Returns the action with this name, ignoring case. Fails with 4000/10430 if there is none. */
@@ -203,7 +215,7 @@ public final class ActionRegistry {
 
     /** Returns the names of all actions that clients may call. */
     public List<String> names() {
-        return byName.values().stream().map(Action::name).sorted().toList();
+        return byName.values().stream().map(Action::name).distinct().sorted().toList();
     }
 
     private static String lower(String name) {

@@ -48,7 +48,10 @@ final class ActionErrors {
                         : "The request cannot be served at the moment";
             case STORAGE_FULL ->
                 error == CmqError.DEAD_LETTER_REJECTED ? summaryOf(error, names) : "There is no room for more messages";
-            default -> summaryOf(error, names);
+            default ->
+                details.kind() == ErrorKind.MESSAGE_NOT_FOUND
+                        ? "The queue has no such message"
+                        : summaryOf(error, names);
         };
         var explanation =
                 renamed(LEADING_NAME, details.parameter(), names) + details.finding() + ruleOf(details, names);
@@ -89,7 +92,8 @@ final class ActionErrors {
 
     private static ProblemType typeOfCode(int code, ErrorKind kind) {
         return switch (code) {
-            case 4000, 4510 -> ProblemType.INVALID_REQUEST;
+            case 4000, 4510 ->
+                kind == ErrorKind.MESSAGE_NOT_FOUND ? ProblemType.NOT_FOUND : ProblemType.INVALID_REQUEST;
             case 4100 -> ProblemType.UNAUTHENTICATED;
             case 4400, 4470 -> ProblemType.TOO_LARGE;
             case 4410 -> ProblemType.STORAGE_FULL;

@@ -2,6 +2,7 @@
 package io.quorummq.rest.api;
 
 import static io.quorummq.rest.api.Field.flag;
+import static io.quorummq.rest.api.Field.freeObject;
 import static io.quorummq.rest.api.Field.integer;
 import static io.quorummq.rest.api.Field.objects;
 import static io.quorummq.rest.api.Field.text;
@@ -21,12 +22,25 @@ import org.eclipse.jetty.http.HttpStatus;
 /** Lists and browses dead letters, and runs the background moves that redrive or discard them. */
 @Path(RestApi.ROOT)
 public final class DeadLetterResource {
-    private static final Schema SELECTION = Schema.of(text("sourceQueue"), text("reason"), text("selector"));
+    static final Schema SELECTION = Schema.of(
+            text("sourceQueue"),
+            text("reason"),
+            text("selector"),
+            text("state"),
+            text("text"),
+            integer("fromMillis"),
+            integer("untilMillis"));
     private static final Schema BROWSE = SELECTION.and(
-            texts("messageId").as("msgId"), text("state"), integer("offset"), integer("limit"), integer("bodyLength"));
+            texts("messageId").as("msgId"), text("cursor"), integer("offset"), integer("limit"), integer("bodyLength"));
     private static final Schema DISCARD =
             SELECTION.and(texts("messageIds").as("msgId"), integer("maxMessages"), integer("rate"));
-
+    private static final Schema REDRIVE = DISCARD.and(
+            text("targetQueue"),
+            text("body").as("msgBody"),
+            text("bodyEncoding").as("msgBodyEncoding"),
+            freeObject("properties"),
+            freeObject("propertyTypes"),
+            texts("removeProperties").as("removeProperty"));
     private static final Schema GROUP = Schema.of(
             text("queue").as("queueName").required(),
             text("sourceQueue").required(),
@@ -42,6 +56,10 @@ public final class DeadLetterResource {
 
     static final Schema BROWSED_MESSAGE = Schema.of(
                     text("id").as("msgId").required(),
+                    text("originId"),
+                    text("state"),
+                    integer("dueMillis"),
+                    text("editedBy"),
                     text("producerMessageId").as("sentId"),
                     text("body").required(),
                     text("bodyEncoding").required(),
@@ -59,7 +77,11 @@ public final class DeadLetterResource {
 
     static final Schema BROWSED = Schema.of(
             objects("messages", BROWSED_MESSAGE).as("msgList").required(),
-            flag("more").required());
+            flag("more").required(),
+            integer("matches"),
+            integer("examined"),
+            integer("total"),
+            Paging.NEXT_CURSOR);
 
     static final Schema MOVE = Schema.of(
             text("id").as("moveId").required(),
@@ -89,7 +111,7 @@ public final class DeadLetterResource {
     @POST
     @Path("queues/{queue}/redrive")
     public CompletionStage<Response> redriveMessages(ContainerRequestContext context) {
-        return start(RestCall.withJson(context, DISCARD.and(text("targetQueue"))), "MoveMessages");
+        return start(RestCall.withJson(context, REDRIVE), "MoveMessages");
     }
 
     @POST

@@ -56,6 +56,7 @@ public final class MessageResource {
             .and(BODY)
             .and(FIELDS)
             .and(
+                    text("originId"),
                     text("receiptHandle").required(),
                     integer("receiveCount").as("dequeueCount").required(),
                     integer("enqueueTime").required(),

@@ -34,15 +34,26 @@ final class RawMessage {
 
     /** The response headers that describe the delivery rather than the message, by the member that each one shows. */
     static final Map<String, String> DELIVERY_HEADERS = Map.of(
-            "msgId", "QMQ-Message-Id",
-            "receiptHandle", "QMQ-Receipt-Handle",
-            "dequeueCount", "QMQ-Receive-Count",
-            "enqueueTime", "QMQ-Enqueue-Time",
-            "firstDequeueTime", "QMQ-First-Receive-Time",
-            "nextVisibleTime", "QMQ-Lease-Expire-Time",
-            "deadLetterSourceQueue", "QMQ-Dead-Letter-Source-Queue",
-            "deadLetterReason", "QMQ-Dead-Letter-Reason",
-            "omittedFields", "QMQ-Omitted-Fields");
+            "msgId",
+            "QMQ-Message-Id",
+            "originId",
+            "QMQ-Origin-Id",
+            "receiptHandle",
+            "QMQ-Receipt-Handle",
+            "dequeueCount",
+            "QMQ-Receive-Count",
+            "enqueueTime",
+            "QMQ-Enqueue-Time",
+            "firstDequeueTime",
+            "QMQ-First-Receive-Time",
+            "nextVisibleTime",
+            "QMQ-Lease-Expire-Time",
+            "deadLetterSourceQueue",
+            "QMQ-Dead-Letter-Source-Queue",
+            "deadLetterReason",
+            "QMQ-Dead-Letter-Reason",
+            "omittedFields",
+            "QMQ-Omitted-Fields");
 
     /** Leaves room for the other headers within 16 KiB, which is the most that Node.js accepts by default. */
     private static final int FIELD_HEADER_BYTES_MAX = 12 * 1024;

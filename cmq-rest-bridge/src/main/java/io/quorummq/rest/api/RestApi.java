@@ -105,6 +105,7 @@ public final class RestApi {
                 new MessageResource(),
                 new LeaseResource(),
                 new DeadLetterResource(),
+                new BacklogResource(),
                 new QuarantineResource(),
                 new TopicResource(),
                 new SubscriptionResource(),

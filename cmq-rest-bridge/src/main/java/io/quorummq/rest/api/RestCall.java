@@ -6,11 +6,13 @@ import static io.quorummq.rest.api.Field.text;
 import io.quorummq.core.CmqError;
 import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.SelectionActions;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.CmqEndPoint;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.core.Response;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +42,8 @@ final class RestCall {
             "receiptHandle",
             "move",
             "moveId",
+            "message",
+            "msgId",
             "tenant",
             "tenantName",
             "user",
@@ -111,6 +115,14 @@ final class RestCall {
     static RestCall withRawMessage(ContainerRequestContext context, Schema query) {
         var call = start(context, query.and(COMMON_QUERY), Schema.NONE);
         RawMessage.read(call.request.getHeaders(), call.body, call.parameters);
+        return call;
+    }
+
+    /** Starts a call whose body is passed to the action in Base64. */
+    static RestCall withBytes(ContainerRequestContext context, Schema query, String parameter) {
+        var call = start(context, query.and(COMMON_QUERY), Schema.NONE);
+        RawMessage.rejectUnknownHeaders(call.request.getHeaders(), List.of());
+        call.parameters.put(parameter, Base64.getUrlEncoder().withoutPadding().encodeToString(call.body));
         return call;
     }
 
@@ -205,11 +217,12 @@ final class RestCall {
 
     CompletionStage<Reply> execute(String action) {
         NativeRequests.mark(action, parameters.values());
+        var name = SelectionActions.nameOf(action, parameters.values());
         var connection =
                 CmqEndPoint.of(request.getConnectionMetaData().getConnection().getEndPoint());
         var host = Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.HOST), "");
         return requests.handleDecoded(
-                id, connection, () -> new AuthenticatedRequest(id, 0, action, parameters.values(), host));
+                id, connection, () -> new AuthenticatedRequest(id, 0, name, parameters.values(), host));
     }
 
     Response respond(Problem problem) {

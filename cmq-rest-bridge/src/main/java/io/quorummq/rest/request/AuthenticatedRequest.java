@@ -156,7 +156,9 @@ public record AuthenticatedRequest(
         if (name.equalsIgnoreCase("endpoint")) {
             return WebhookUrls.masked(value);
         }
-        return name.equalsIgnoreCase("signatureKey") ? "****" : value;
+        return name.equalsIgnoreCase("signatureKey") || name.equals("msgBody") || name.equals("properties")
+                ? "****"
+                : value;
     }
 
     AuthenticatedRequest afterWaiting(Duration time) {

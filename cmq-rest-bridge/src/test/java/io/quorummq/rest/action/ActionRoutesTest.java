@@ -57,7 +57,7 @@ final class ActionRoutesTest {
             holder of queue q: PutMessage RemoveQueue CloseConsumer PauseQueue ResumeQueue SetAckTimeout
             holder of queue q: ListQuarantined ExportQuarantined RetryQuarantined DiscardQuarantined
             holder of connection c: CloseConnection
-            holder of queue q: DescribeHistory TailQueue
+            holder of queue q: DescribeHistory TailQueue CancelMessage RescheduleMessage ExportMessages ImportMessages
             home: DescribeAddressSettings DescribeDefaults
             holder of move 7: CancelMove DescribeMoves
             all shards: DescribeConnections DescribeDeadLetters DescribeOverview DescribeTopics ListQueue ListTopic

@@ -59,6 +59,7 @@ final class OpenApiDocumentTest {
             Map.entry("TracePage", TraceResource.TRACE_PAGE),
             Map.entry("DeadLetterGroupPage", DeadLetterResource.GROUP_PAGE),
             Map.entry("Browsed", DeadLetterResource.BROWSED),
+            Map.entry("Imported", BacklogResource.IMPORTED),
             Map.entry("Move", DeadLetterResource.MOVE),
             Map.entry("QuarantinePage", QuarantineResource.PAGE),
             Map.entry("QuarantineChunk", QuarantineResource.CHUNK),

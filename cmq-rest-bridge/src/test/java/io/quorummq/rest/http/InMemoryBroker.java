@@ -480,7 +480,7 @@ final class InMemoryBroker implements Broker {
                 throw new IllegalStateException("message " + id + " is not leased");
             }
             return new Delivery(
-                    id, handle, body, false, enqueued, firstReceived, visibleAt, count, Optional.empty(), metadata);
+                    id, id, handle, body, false, enqueued, firstReceived, visibleAt, count, Optional.empty(), metadata);
         }
     }
 

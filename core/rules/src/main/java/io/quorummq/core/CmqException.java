@@ -32,4 +32,11 @@ public final class CmqException extends RuntimeException {
     public String message() {
         return details.message();
     }
+
+    /** Returns the same error, with a text that says where in a larger input its cause is. */
+    public CmqException at(String place) {
+        var finding = place + ": " + details.parameter() + details.finding();
+        return new CmqException(
+                new ErrorDetails(error(), details.kind(), place + ": " + details.text(), "", finding, details.rule()));
+    }
 }

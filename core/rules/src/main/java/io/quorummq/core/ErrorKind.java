@@ -17,6 +17,7 @@ public enum ErrorKind {
     DISK_FULL,
     REJECTED_BY_PLUGIN,
     MOVE_NOT_FOUND,
+    MESSAGE_NOT_FOUND,
     TENANT_NOT_FOUND,
     TENANT_EXISTS,
     /** The tenant cannot be deleted, because it has credentials, queues, topics or messages. */

@@ -56,6 +56,12 @@ public interface FeatureLevel {
     /** The level at which a queue has a back-off and parts of a dead-letter policy, and failures are reported and recorded. */
     int RETRY_POLICIES = 7;
 
+    /** The level at which a copy records its origin ID, a delayed message its sender, and a page's summary its IDs. */
+    int MESSAGE_IDS = 7;
+
+    /** The level at which a message records who has edited it, and a queue how far each import has come. */
+    int EDITS_AND_IMPORTS = 7;
+
     /** The level at which an HTTP publish and the copy for a subscribed queue record their topic. */
     int SOURCE_TOPICS = 7;
 

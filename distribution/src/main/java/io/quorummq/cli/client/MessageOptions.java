@@ -118,15 +118,21 @@ public final class MessageOptions {
         if (!bodies.equals(List.of(StdinBodyReader.NAME))) {
             throw new ParameterException(command, "--binary cannot be combined with a BODY argument");
         }
+        return Optional.of(encodedBody(command, binaryFile, standardInput));
+    }
+
+    /** Returns the bytes of the file that {@code --binary} names, encoded as Base64. */
+    public static String encodedBody(CommandLine command, String binaryFile, InputStream standardInput)
+            throws IOException {
         if (binaryFile.equals(StdinBodyReader.NAME)) {
-            return Optional.of(encode(command, standardInput));
+            return encode(command, binaryFile, standardInput);
         }
         try (var file = Files.newInputStream(Path.of(binaryFile))) {
-            return Optional.of(encode(command, file));
+            return encode(command, binaryFile, file);
         }
     }
 
-    private String encode(CommandLine command, InputStream input) throws IOException {
+    private static String encode(CommandLine command, String binaryFile, InputStream input) throws IOException {
         var bytes = input.readNBytes(BODY_BYTES_MAX + 1);
         if (bytes.length == 0 || bytes.length > BODY_BYTES_MAX) {
             throw new ParameterException(

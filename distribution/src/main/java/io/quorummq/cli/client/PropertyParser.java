@@ -11,11 +11,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /** Converts message properties given as NAME=VALUE or NAME:TYPE=VALUE to the parameters of the CMQ API. */
-record PropertyParser(CommandLine command) {
-    static final String TYPES = "string, boolean, byte, short, int, long, float, double or binary";
+public record PropertyParser(CommandLine command) {
+    public static final String TYPES = "string, boolean, byte, short, int, long, float, double or binary";
 
     /** Returns the parameters {@code properties} and {@code propertyTypes}, or none if there are no properties. */
-    Map<String, String> parse(List<String> words) {
+    public Map<String, String> parse(List<String> words) {
         if (words.isEmpty()) {
             return Map.of();
         }

@@ -13,12 +13,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code message} commands, which act on a received message while its lease lasts. */
+/** The {@code message} commands, which act on a received message while its lease lasts, or on a delayed one. */
 @Command(
         name = "message",
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
-        description = "Extend the lease of a received message, or release, dead-letter or delete it.")
+        description = "Extend, release, dead-letter or delete a received message; cancel or reschedule a delayed one.")
 public final class MessageCommand extends CmqCommand implements Runnable {
 
     /** Creates the command with the options that all its subcommands share. */
@@ -28,7 +28,7 @@ public final class MessageCommand extends CmqCommand implements Runnable {
 
     @Override
     public void run() {
-        throw usageError("missing subcommand for message: extend, release, dead-letter or delete");
+        throw usageError("missing subcommand for message: extend, release, dead-letter, delete, cancel or reschedule");
     }
 
     @Command(
@@ -82,6 +82,34 @@ public final class MessageCommand extends CmqCommand implements Runnable {
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a message that was processed.")
     int delete(@Mixin LeasedMessage message) {
         return call("DeleteMessage", message.parameters());
+    }
+
+    @Command(
+            name = "cancel",
+            mixinStandardHelpOptions = true,
+            description = "Delete a delayed message before it is due.")
+    int cancel(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Parameters(index = "1", paramLabel = "ID", description = "Message ID") String id) {
+        return call("CancelMessage", Map.of("queueName", queue, "msgId", id));
+    }
+
+    @Command(
+            name = "reschedule",
+            mixinStandardHelpOptions = true,
+            description = "Change when a delayed message is due. It keeps its ID.")
+    int reschedule(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Parameters(index = "1", paramLabel = "ID", description = "Message ID") String id,
+            @Option(
+                            names = "--delay",
+                            required = true,
+                            paramLabel = "SECONDS",
+                            converter = Units.SecondsConverter.class,
+                            description = "Seconds from now; 0 delivers the message now")
+                    long seconds) {
+        return call(
+                "RescheduleMessage", Map.of("queueName", queue, "msgId", id, "delaySeconds", Long.toString(seconds)));
     }
 
     private int call(String action, Map<String, String> parameters) {

@@ -31,6 +31,9 @@ final class MessagePrinter {
 
     static void printBrowsed(PrintWriter out, ResponseRow message) {
         out.println("message " + message.text("msgId"));
+        origin(out, message);
+        var due = message.number("dueMillis");
+        line(out, "state", message.text("state") + (due > 0 ? " until " + Instant.ofEpochMilli(due) : ""));
         line(out, "enqueued", Instant.ofEpochMilli(message.number("enqueuedMillis")));
         line(out, "sent as", message.text("sentId"));
         line(out, "attempts", message.number("attempts"));
@@ -54,6 +57,7 @@ final class MessagePrinter {
 
     static void printReceived(PrintWriter out, ResponseRow message) {
         out.println("message " + message.text("msgId"));
+        origin(out, message);
         line(out, "handle", message.text("receiptHandle"));
         time(out, "leased until", message.number("nextVisibleTime"));
         time(out, "enqueued", message.number("enqueueTime"));
@@ -67,6 +71,10 @@ final class MessagePrinter {
         headers(out, message);
         properties(out, message);
         body(out, message.text("msgBody"), message.text("msgBodyEncoding"));
+    }
+
+    private static void origin(PrintWriter out, ResponseRow message) {
+        line(out, "origin ID", message.text("originId").equals(message.text("msgId")) ? "" : message.text("originId"));
     }
 
     private static void failure(PrintWriter out, ResponseRow message) {

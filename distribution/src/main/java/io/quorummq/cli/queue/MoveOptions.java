@@ -7,6 +7,7 @@ import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.ResponseRow;
+import io.quorummq.rest.action.SelectionActions;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -37,6 +38,9 @@ final class MoveOptions {
     @Option(names = "--no-wait", description = "Print the ID of the move and exit without waiting; see 'queue moves'")
     private boolean isDetached;
 
+    @Option(names = "--dry-run", description = "Print how many messages are selected, and change nothing")
+    private boolean isDry;
+
     @Option(names = "--json", description = "Print the result as a JSON object")
     private boolean isJson;
 
@@ -45,8 +49,17 @@ final class MoveOptions {
      *
      * @param target the target queue; null to redrive each dead letter to its source queue
      */
-    int move(CmqCommandSupport commands, CommandSpec spec, String queue, @Nullable String target) {
-        var parameters = selection.of(queue);
+    int move(
+            CmqCommandSupport commands,
+            CommandSpec spec,
+            String queue,
+            @Nullable String target,
+            Map<String, String> edit) {
+        if (isDry) {
+            return count(commands, spec, queue, false);
+        }
+        var parameters = selection.of(commands, spec.commandLine(), queue);
+        parameters.putAll(edit);
         if (target != null) {
             parameters.put("targetQueue", target);
         }
@@ -55,13 +68,16 @@ final class MoveOptions {
 
     int purge(CmqCommandSupport commands, CommandSpec spec, String queue, ConfirmationPrompt consent) {
         var isAll = selection.isAll() && max == 0;
+        if (isDry) {
+            return count(commands, spec, queue, isAll && rate == 0 && !isDetached);
+        }
         if (!consent.confirm("delete " + (isAll ? "all" : "the selected") + " messages of " + Terminal.printable(queue)
                         + "?")
                 .orElse(true)) {
             throw new IllegalStateException("nothing was deleted because the purge was not confirmed");
         }
         if (!isAll || rate > 0 || isDetached) {
-            return run(commands, spec, "DiscardMessages", selection.of(queue));
+            return run(commands, spec, "DiscardMessages", selection.of(commands, spec.commandLine(), queue));
         }
         return commands.run(spec, (client, out) -> {
             var purged = client.callAndWait("PurgeQueue", Map.of("queueName", queue));
@@ -69,6 +85,24 @@ final class MoveOptions {
                 JsonPrinter.print(out, purged.members());
             } else {
                 out.println(purged.number("msgCount") + " deleted");
+            }
+        });
+    }
+
+    private int count(CmqCommandSupport commands, CommandSpec spec, String queue, boolean isOfAllStates) {
+        var parameters = selection.of(commands, spec.commandLine(), queue);
+        if (isOfAllStates) {
+            parameters.put("state", "all");
+        }
+        return commands.run(spec, (client, out) -> {
+            var matches = new SearchRunner(
+                            client, commands.terminal(), spec.commandLine().getErr())
+                    .count(parameters);
+            var selected = max > 0 ? Math.min(max, matches) : matches;
+            if (isJson) {
+                JsonPrinter.print(out, Map.of("selected", selected));
+            } else {
+                out.println(selected + " selected");
             }
         });
     }
@@ -81,7 +115,7 @@ final class MoveOptions {
             parameters.put("rate", Integer.toString(rate));
         }
         return commands.run(spec, (client, out) -> {
-            var begun = client.callAndWait(action, parameters);
+            var begun = client.callAndWait(SelectionActions.nameOf(action, parameters), parameters);
             var move = isDetached
                     ? begun
                     : new MoveProgress(
@@ -116,8 +150,7 @@ final class MoveOptions {
         }
         if (missing > 0) {
             throw new IllegalStateException(
-                    missing + " of the messages given by --id could not be found among the visible messages of "
-                            + move.text("queueName"));
+                    missing + " of the messages given by --id could not be found in " + move.text("queueName"));
         }
     }
 }

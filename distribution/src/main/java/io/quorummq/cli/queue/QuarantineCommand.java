@@ -13,7 +13,6 @@ import io.quorummq.cmqclient.CmqErrorResponseException;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.CmqError;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -113,21 +112,11 @@ public final class QuarantineCommand extends CmqCommand implements Runnable {
             @Parameters(index = "2", paramLabel = "FILE", description = "File to create; it must not exist") Path file,
             @Option(names = "--json", description = "Print the result as a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
-            if (Files.exists(file)) {
-                throw new FileAlreadyExistsException(file.toString());
-            }
-            // An interrupted export must not look complete, because the operator may discard the message next.
-            var partial = Files.createTempFile(file.toAbsolutePath().getParent(), "quarantine", ".partial");
-            try {
-                var message = download(client, queue, id, partial);
-                Files.move(partial, file);
-                if (json) {
-                    JsonPrinter.print(out, message);
-                } else {
-                    out.println(message.get("size") + " bytes in format " + message.get("format") + " exported");
-                }
-            } finally {
-                Files.deleteIfExists(partial);
+            var message = CompleteFile.write(file, partial -> download(client, queue, id, partial));
+            if (json) {
+                JsonPrinter.print(out, message);
+            } else {
+                out.println(message.get("size") + " bytes in format " + message.get("format") + " exported");
             }
         });
     }
@@ -136,7 +125,7 @@ public final class QuarantineCommand extends CmqCommand implements Runnable {
         while (true) {
             var chunk = call(client, "ExportQuarantined", queue, Map.of("msgId", id, "offset", Files.size(file)));
             var bytes = Base64.getDecoder().decode(chunk.text("data"));
-            Files.write(file, bytes, StandardOpenOption.APPEND, StandardOpenOption.DSYNC);
+            Files.write(file, bytes, StandardOpenOption.APPEND);
             if (Files.size(file) == chunk.number("size")) {
                 var message = new LinkedHashMap<>(chunk.members());
                 message.remove("data");

@@ -14,11 +14,14 @@ import io.quorummq.cli.output.ListingReport;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.rest.action.RetryPolicyMembers;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -53,8 +56,9 @@ public final class QueueCommand extends CmqCommand implements Runnable {
 
     @Override
     public void run() {
-        throw usageError("missing subcommand for queue: list, show, create, set, delete, clear, rewind, browse,"
-                + " tail, consumers, pause, resume, dead-letters, move, redrive, purge, moves or cancel");
+        throw usageError(
+                "missing subcommand for queue: list, show, create, set, delete, clear, rewind, browse,"
+                        + " tail, consumers, pause, resume, dead-letters, move, redrive, purge, moves, cancel, export or import");
     }
 
     @Command(
@@ -199,11 +203,11 @@ public final class QueueCommand extends CmqCommand implements Runnable {
     @Command(
             name = "browse",
             mixinStandardHelpOptions = true,
-            description = "Show messages of a queue without consuming them.")
+            description = "Find and show messages of a queue without consuming them.")
     int browse(
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Mixin BrowseOptions browse) {
-        return commands.run(spec, (client, out) -> browse.print(client, queue, spec.commandLine()));
+        return commands.run(spec, (client, out) -> browse.print(commands, client, queue, spec.commandLine()));
     }
 
     @Command(
@@ -270,7 +274,8 @@ public final class QueueCommand extends CmqCommand implements Runnable {
     @Command(
             name = "move",
             mixinStandardHelpOptions = true,
-            description = "Move visible messages to another queue, each exactly once.")
+            description =
+                    "Move messages to another queue, each exactly once. With a new body or properties, the target may be the same queue.")
     int move(
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Source queue") String queue,
             @Parameters(
@@ -279,8 +284,10 @@ public final class QueueCommand extends CmqCommand implements Runnable {
                             converter = NonBlankConverter.class,
                             description = "Target queue")
                     String target,
-            @Mixin MoveOptions options) {
-        return options.move(commands, spec, queue, target);
+            @Mixin MoveOptions options,
+            @Mixin EditOptions edit)
+            throws IOException {
+        return options.move(commands, spec, queue, target, edit.parameters(spec.commandLine()));
     }
 
     @Command(
@@ -289,15 +296,16 @@ public final class QueueCommand extends CmqCommand implements Runnable {
             description = "Move dead letters back to their source queues, each exactly once.")
     int redrive(
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Dead-letter queue, such as DLQ") String queue,
-            @Mixin MoveOptions options) {
-        return options.move(commands, spec, queue, null);
+            @Mixin MoveOptions options,
+            @Mixin EditOptions edit)
+            throws IOException {
+        return options.move(commands, spec, queue, null, edit.parameters(spec.commandLine()));
     }
 
     @Command(
             name = "purge",
             mixinStandardHelpOptions = true,
-            description = "Delete all messages of a queue, or selected visible messages, and print how many were"
-                    + " deleted.")
+            description = "Delete all messages of a queue, or the selected ones, and print how many were" + " deleted.")
     int purge(
             @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes,
@@ -325,6 +333,56 @@ public final class QueueCommand extends CmqCommand implements Runnable {
         return commands.run(spec, (client, out) -> {
             var move = client.callAndWait("CancelMove", Map.of("moveId", id));
             out.println(move.text("state") + ": " + MoveProgress.counts(move));
+        });
+    }
+
+    @Command(
+            name = "export",
+            mixinStandardHelpOptions = true,
+            description = "Write messages to a file of JSON Lines without consuming them.")
+    int export(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "FILE",
+                            description = "File to create; it must not exist. -: standard output")
+                    Path file,
+            @Mixin SelectionOptions selection) {
+        var parameters = selection.of(commands, spec.commandLine(), queue);
+        var err = spec.commandLine().getErr();
+        return commands.run(
+                spec,
+                (client, out) -> err.println(new MessageFile(client, file)
+                        .export(new SearchRunner(client, commands.terminal(), err), parameters)));
+    }
+
+    @Command(
+            name = "import",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Store the messages of an exported file in a queue. Repeating the command continues an interrupted import.")
+    int importFile(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Parameters(index = "1", paramLabel = "FILE", description = "File of JSON Lines; -: standard input")
+                    Path file,
+            @Option(
+                            names = "--import-id",
+                            paramLabel = "ID",
+                            defaultValue = "",
+                            description = "Tells this import from others (default: the first line of the file does)")
+                    String id) {
+        var err = spec.commandLine().getErr();
+        Consumer<String> status =
+                text -> err.append(commands.terminal().showsErrors() ? Terminal.CLEAR_LINE + text : "")
+                        .flush();
+        return commands.run(spec, (client, out) -> {
+            String summary;
+            try {
+                summary = new MessageFile(client, file).importInto(Map.of("queueName", queue, "importId", id), status);
+            } finally {
+                status.accept("");
+            }
+            out.println(summary);
         });
     }
 }

@@ -37,14 +37,14 @@ public final class PublishCommand extends CmqCommand implements Callable<Integer
             arity = "0..*",
             paramLabel = "BODY",
             description = "Message bodies, up to " + Limits.NATIVE_BATCH_MESSAGES
-                    + "; - or omitted: read one from standard input, without its" + " trailing newline")
+                    + "; - or omitted: read one from standard input, without its trailing newline")
     private List<String> bodies = List.of(StdinBodyReader.NAME);
 
     @Option(
             names = "--tag",
             split = ",",
             paramLabel = "TAG",
-            description = "Message tag; subscriptions that filter only on other tags do not receive the" + " messages")
+            description = "Message tag; subscriptions that filter only on other tags do not receive the messages")
     private List<String> tags = List.of();
 
     @Option(

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
+import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.replication.artemis.PageWriteCompletions.ExpectedPageWrite;
 import io.quorummq.replication.leadership.FencedException;
 import io.quorummq.replication.leadership.LogCallback;
@@ -26,6 +27,7 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContex
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RouteContextList;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,7 +135,9 @@ final class PageWriter extends PageTimedWriter {
             @Nullable Transaction tx,
             RouteContextList queues,
             boolean useFlowControl) {
-        var needed = Math.min(message.getEncodeSize() + PageReadWriter.SIZE_RECORD, getMaxCredits());
+        var needed = isOnPagingThread(tx)
+                ? 0
+                : Math.min(message.getEncodeSize() + PageReadWriter.SIZE_RECORD, getMaxCredits());
         if (tx != null) {
             // The transaction's commit record must follow the page write in the log. This call is made outside our
             // lock, because the callback thread waits for that lock.
@@ -152,6 +156,12 @@ final class PageWriter extends PageTimedWriter {
                     "the page writer of " + pages.name() + " is stopped, so the message was not stored");
         }
         return needed;
+    }
+
+    /** Such a thread takes no credits, because it may be the one that has to return them. */
+    private boolean isOnPagingThread(@Nullable Transaction tx) {
+        return (executor instanceof ArtemisExecutor own && own.inHandler())
+                || (tx != null && tx.getProperty(TransactionProperty.ON_PAGING_THREAD.index()) != null);
     }
 
     private static boolean anyIsLastValue(List<Queue> queues) {

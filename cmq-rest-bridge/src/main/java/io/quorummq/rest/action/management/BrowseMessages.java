@@ -2,7 +2,7 @@
 package io.quorummq.rest.action.management;
 
 import io.quorummq.core.management.BrowsedMessage;
-import io.quorummq.core.management.QueueManagement.BrowseRequest;
+import io.quorummq.core.management.Search;
 import io.quorummq.core.message.DeadLetterEvent;
 import io.quorummq.core.message.PropertyType;
 import io.quorummq.core.queue.CmqQueueService;
@@ -16,6 +16,7 @@ import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.Route;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -29,14 +30,14 @@ public final class BrowseMessages implements Action {
 
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var what = new BrowseRequest(
+        var search = new Search(
                 MoveParams.selection(params),
-                params.oneOf("state", "visible", "delayed").equals("delayed"),
+                params.text("cursor").orElse(""),
                 (int) params.within("offset", 0, OFFSET_MAX).orElse(0),
-                (int) params.within("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT),
-                (int) params.within("bodyLength", 0, BODY_MAX).orElse(BODY_DEFAULT));
+                (int) params.within("limit", 0, LIMIT_MAX).orElse(LIMIT_DEFAULT));
+        var bodyLength = (int) params.within("bodyLength", 0, BODY_MAX).orElse(BODY_DEFAULT);
         return queues.management()
-                .browse(params.required("queueName"), what)
+                .browse(params.required("queueName"), search, bodyLength)
                 .thenApply(found -> new ResponseBuilder()
                         .put(
                                 "msgList",
@@ -44,6 +45,7 @@ public final class BrowseMessages implements Action {
                                         .map(message -> members(message, queues.tenant()))
                                         .toList())
                         .flag("more", found.hasMore())
+                        .progress(found)
                         .reply());
     }
 
@@ -55,6 +57,8 @@ public final class BrowseMessages implements Action {
     static Map<String, Object> members(BrowsedMessage message, TenantName tenant) {
         var members = new ResponseBuilder()
                 .put("msgId", message.id().toString())
+                .put("originId", message.originId().toString())
+                .put("state", message.state().label())
                 .put("sentId", message.sentId())
                 .put("enqueuedMillis", message.enqueued())
                 .put("attempts", message.attempts())
@@ -68,6 +72,10 @@ public final class BrowseMessages implements Action {
                         "history",
                         message.history().stream().map(BrowseMessages::members).toList());
         message.deadLetter().ifPresent(letter -> DeadLetterMembers.addFailure(letter, members.cause(letter)::put));
+        if (message.dueMillis() > 0) {
+            members.put("dueMillis", message.dueMillis());
+        }
+        Optional.ofNullable(message.headers().get("editedBy")).ifPresent(user -> members.put("editedBy", user));
         addMetadata(message, tenant, members);
         return members.map();
     }

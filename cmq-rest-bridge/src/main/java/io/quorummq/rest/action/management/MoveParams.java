@@ -4,6 +4,10 @@ package io.quorummq.rest.action.management;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.MessageSelection;
+import io.quorummq.core.management.MessageSelection.TimeRange;
+import io.quorummq.core.management.MessageState;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.rest.action.EditParams;
 import io.quorummq.rest.action.RequestParams;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,6 +18,7 @@ import java.util.stream.Collectors;
  */
 final class MoveParams {
     private static final int IDS_MAX = 100;
+    private static final int TEXT_LENGTH_MAX = 4096;
     private static final int RATE_DEFAULT = 1000;
     private static final int RATE_MAX = 100_000;
 
@@ -22,9 +27,26 @@ final class MoveParams {
     static MessageSelection selection(RequestParams params) {
         return new MessageSelection(
                 ids(params),
+                params.text("state")
+                        .map(labels -> MessageState.parse("state", labels))
+                        .orElse(Set.of()),
                 params.text("sourceQueue").orElse(""),
                 params.text("reason").orElse(""),
-                params.text("selector").orElse(""));
+                params.text("selector").orElse(""),
+                text(params),
+                new TimeRange(
+                        params.within("fromMillis", 0, Long.MAX_VALUE).orElse(0),
+                        params.within("untilMillis", 0, Long.MAX_VALUE).orElse(Long.MAX_VALUE)),
+                "",
+                TenantName.DEFAULT);
+    }
+
+    private static String text(RequestParams params) {
+        var text = params.text("text").orElse("");
+        if (text.length() > TEXT_LENGTH_MAX) {
+            throw CmqError.OUT_OF_RANGE.because("text", text, "up to " + TEXT_LENGTH_MAX + " characters");
+        }
+        return text;
     }
 
     static Set<Long> ids(RequestParams params) {
@@ -35,7 +57,7 @@ final class MoveParams {
         return ids.stream().map(MoveParams::id).collect(Collectors.toSet());
     }
 
-    private static long id(String text) {
+    static long id(String text) {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
@@ -51,13 +73,19 @@ final class MoveParams {
                 .ifPresent(name -> {
                     throw CmqError.WRONG_TYPE.because(name, "", "a numeric message ID");
                 });
+        if (params.isEmpty("text")) {
+            throw CmqError.WRONG_TYPE.because("text", "", "a text that is not empty");
+        }
         return new MessageMove.Request(
                 kind,
                 params.required("queueName"),
                 selection(params),
                 target,
                 params.within("maxMessages", 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE),
-                (int) params.within("rate", 1, RATE_MAX).orElse(RATE_DEFAULT));
+                (int) params.within("rate", 1, RATE_MAX).orElse(RATE_DEFAULT),
+                kind == MessageMove.Kind.DISCARD
+                        ? null
+                        : EditParams.read(params).orElse(null));
     }
 
     static ResponseBuilder members(MessageMove move) {

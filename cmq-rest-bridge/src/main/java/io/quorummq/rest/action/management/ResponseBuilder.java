@@ -3,6 +3,7 @@ package io.quorummq.rest.action.management;
 
 import io.quorummq.core.management.Inventory.ClientInfo;
 import io.quorummq.core.management.QueueStatistics;
+import io.quorummq.core.management.SearchResult;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.rest.action.Reply;
 import java.util.LinkedHashMap;
@@ -52,6 +53,13 @@ final class ResponseBuilder {
 
     ResponseBuilder cause(DeadLetter cause) {
         return put("sourceQueue", cause.sourceQueue()).put("reason", cause.reason());
+    }
+
+    ResponseBuilder progress(SearchResult<?> found) {
+        return put("matches", found.matches())
+                .put("examined", found.examined())
+                .put("total", found.total())
+                .put("nextCursor", found.cursor());
     }
 
     Map<String, Object> map() {

@@ -145,6 +145,9 @@ public final class MessageParams {
             members.put("msgBodyEncoding", "base64");
         }
         members.put("msgId", message.id().toString());
+        if (queue.isNativeRequest() || !message.originId().equals(message.id())) {
+            members.put("originId", message.originId().toString());
+        }
         members.put("receiptHandle", message.handle().toString());
         members.put("enqueueTime", message.enqueued().getEpochSecond());
         members.put("firstDequeueTime", message.firstReceived().getEpochSecond());

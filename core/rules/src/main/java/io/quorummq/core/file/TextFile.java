@@ -6,11 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 
@@ -35,23 +37,32 @@ public final class TextFile {
     }
 
     /** Works like {@link #read(Path)}, with another encoding for a file without a byte order mark. */
-    @SuppressWarnings("deprecation") // The builder loads many more classes, which every command would wait for.
     static String read(InputStream file, Charset unmarked) throws IOException {
-        try (var in = new BOMInputStream(file, ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)) {
-            var decoder = (in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : unmarked).newDecoder();
-            // UTF-16 without a mark is valid UTF-8 with a NUL in every other place, so both faults are found as NULs.
-            var text = decoder.onMalformedInput(REPLACE)
-                    .onUnmappableCharacter(REPLACE)
-                    .replaceWith("\0")
-                    .decode(ByteBuffer.wrap(in.readAllBytes()))
-                    .toString();
+        try (var in = open(file, unmarked)) {
+            var text = in.readAllAsString();
             var fault = text.indexOf(0);
             if (fault >= 0) {
                 throw new UndecodableTextException(
-                        decoder.charset(), text.substring(0, fault + 1).lines().count());
+                        Charset.forName(Objects.requireNonNull(in.getEncoding())),
+                        text.substring(0, fault + 1).lines().count());
             }
             return text;
         }
+    }
+
+    /** Opens a file that is too large to be read at once. What cannot be decoded becomes NUL characters. */
+    public static Reader open(InputStream file) throws IOException {
+        return open(file, UTF_8);
+    }
+
+    @SuppressWarnings("deprecation") // The builder loads many more classes, which every command would wait for.
+    private static InputStreamReader open(InputStream file, Charset unmarked) throws IOException {
+        var in = new BOMInputStream(file, ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE);
+        var decoder = (in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : unmarked).newDecoder();
+        // UTF-16 without a mark is valid UTF-8 with a NUL in every other place, so both faults are found as NULs.
+        return new InputStreamReader(
+                in,
+                decoder.onMalformedInput(REPLACE).onUnmappableCharacter(REPLACE).replaceWith("\0"));
     }
 
     private static final class UndecodableTextException extends CharacterCodingException {

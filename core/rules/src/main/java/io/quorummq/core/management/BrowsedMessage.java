@@ -12,12 +12,17 @@ import java.util.Optional;
 /**
  * A message as it is shown to an operator. All texts are limited in length.
  *
+ * @param originId the ID that the message had when it was sent
+ * @param dueMillis when it becomes visible, or 0 if it is visible or that depends on its consumer
  * @param sentId the ID by which its producer knows it
  * @param size the stored size in bytes
  * @param metadata the fields and typed properties as a receive would return them
  */
 public record BrowsedMessage(
         MessageId id,
+        MessageId originId,
+        MessageState state,
+        long dueMillis,
         String sentId,
         long enqueued,
         int attempts,

@@ -30,8 +30,20 @@ public interface QueueManagement {
     /** Returns whether this shard has a connection with this ID that the caller may close. */
     boolean hasConnection(String connectionId);
 
-    /** Returns messages of a queue without changing it. The search takes less than a second. */
-    CompletionStage<BrowseResult> browse(String queue, BrowseRequest what);
+    /** Continues a search for less than a second, and shows the given number of characters of each body. */
+    CompletionStage<SearchResult<BrowsedMessage>> browse(String queue, Search search, int bodyLength);
+
+    /** Works like {@link #browse}, but returns all that is stored of each message. */
+    CompletionStage<ExportPage> export(String queue, MessageSelection selection, String cursor);
+
+    /** Stores all messages of the request that no earlier attempt has stored, or none of them. */
+    CompletionStage<MessageImport.Progress> importLines(String queue, MessageImport request);
+
+    /** Deletes a delayed message, and completes with false if there is none. Its sender needs only the permission to send. */
+    CompletionStage<Boolean> cancelDelayed(String queue, long id);
+
+    /** Works like {@link #cancelDelayed}, but gives the message a new delay. */
+    CompletionStage<Boolean> reschedule(String queue, long id, Duration delay);
 
     /** Returns the most recent dead-letter counts immediately, and starts a recount if they are out of date. */
     CompletionStage<DeadLetterGroups> deadLetters();
@@ -97,12 +109,6 @@ public interface QueueManagement {
 
     /** The client of a consumer that was closed, and whether it lost its whole connection. */
     record ClosedConsumer(Inventory.ClientInfo peer, boolean isConnectionClosed) {}
-
-    /** Specifies which visible or delayed messages to browse, and how many characters of each body to return. */
-    record BrowseRequest(MessageSelection selection, boolean isOfDelayed, int offset, int limit, int bodyLength) {}
-
-    /** The messages that were found, and whether there may be more. */
-    record BrowseResult(List<BrowsedMessage> messages, boolean hasMore) {}
 
     /**
      * The dead letters in one queue that have the same cause, with the times of the first and the last in milliseconds.

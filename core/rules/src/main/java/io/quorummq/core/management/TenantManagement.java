@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.management;
 
-import io.quorummq.core.management.QueueManagement.BrowseRequest;
-import io.quorummq.core.management.QueueManagement.BrowseResult;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroup;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
 import io.quorummq.core.message.DeadLetterEvent;
@@ -39,17 +37,36 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     }
 
     @Override
-    public CompletionStage<BrowseResult> browse(String queue, BrowseRequest what) {
-        var asked = new BrowseRequest(
-                what.selection().withTenant(tenant),
-                what.isOfDelayed(),
-                what.offset(),
-                what.limit(),
-                what.bodyLength());
+    public CompletionStage<SearchResult<BrowsedMessage>> browse(String queue, Search search, int bodyLength) {
         return byAddress
-                .browse(addressOf(queue), asked)
-                .thenApply(found -> new BrowseResult(
-                        found.messages().stream().map(this::withTenantNames).toList(), found.hasMore()));
+                .browse(addressOf(queue), search.withTenant(tenant), bodyLength)
+                .thenApply(found -> found.map(this::withTenantNames));
+    }
+
+    @Override
+    public CompletionStage<ExportPage> export(String queue, MessageSelection selection, String cursor) {
+        return byAddress
+                .export(addressOf(queue), selection.withTenant(tenant), cursor)
+                .thenApply(page -> new ExportPage(
+                        page.isPreviousGone(),
+                        page.found()
+                                .map(part -> new ExportedPart(
+                                        withTenantNames(part.message()), part.part(), part.parts(), part.stored()))));
+    }
+
+    @Override
+    public CompletionStage<MessageImport.Progress> importLines(String queue, MessageImport request) {
+        return byAddress.importLines(addressOf(queue), request);
+    }
+
+    @Override
+    public CompletionStage<Boolean> cancelDelayed(String queue, long id) {
+        return byAddress.cancelDelayed(addressOf(queue), id);
+    }
+
+    @Override
+    public CompletionStage<Boolean> reschedule(String queue, long id, Duration delay) {
+        return byAddress.reschedule(addressOf(queue), id, delay);
     }
 
     @Override
@@ -147,6 +164,9 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     private BrowsedMessage withTenantNames(BrowsedMessage message) {
         return new BrowsedMessage(
                 message.id(),
+                message.originId(),
+                message.state(),
+                message.dueMillis(),
                 message.sentId(),
                 message.enqueued(),
                 message.attempts(),
@@ -200,6 +220,7 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
                 request.selection().withTenant(tenant),
                 names.apply(request.target()),
                 request.messagesMax(),
-                request.perSecond());
+                request.perSecond(),
+                request.change());
     }
 }

@@ -7,6 +7,7 @@ import java.util.Optional;
 /**
  * A message as it is returned by one receive.
  *
+ * @param originId the ID that the message had when it was sent, which its dead letters and other copies share
  * @param isBase64 whether the body is the Base64 encoding of bytes that are not UTF-8 text, which a JMS or AMQP
  *     producer may send
  * @param firstReceived when the message was first received; never changes
@@ -16,6 +17,7 @@ import java.util.Optional;
  */
 public record Delivery(
         MessageId id,
+        MessageId originId,
         ReceiptHandle handle,
         String body,
         boolean isBase64,

@@ -20,6 +20,7 @@ public final class ReservedProperties {
             "_AMQ_ACTUAL_EXPIRY",
             "_AMQ_CONTENT_TYPE",
             "_AMQ_DEAD_LETTER_",
+            "_AMQ_EDITED_BY",
             "_AMQ_Fed_Hops",
             "_AMQ_GROUP_SEQUENCE",
             "_AMQ_Hops",

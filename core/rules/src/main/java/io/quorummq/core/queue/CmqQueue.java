@@ -53,6 +53,10 @@ public final class CmqQueue {
         return queues.tenant();
     }
 
+    public boolean isNativeRequest() {
+        return queues.isNativeRequest();
+    }
+
     /** Returns the limits that apply to all queues. */
     public Limits limits() {
         return queues.limits();
@@ -212,7 +216,8 @@ public final class CmqQueue {
         var policies = broker.policies();
         var address = qualified().map(QualifiedQueue::address).orElseGet(queue.name()::address);
         return messages.stream()
-                .map(message -> policies.apply(queues.account(), address, message))
+                .map(message ->
+                        policies.apply(queues.account(), address, message).sentBy(queues.account(), broker.level()))
                 .toList();
     }
 

@@ -154,8 +154,9 @@ public final class CmqTopicService {
 
     private List<PublishedMessage> accepted(Topic topic, List<PublishedMessage> messages) {
         return messages.stream()
-                .map(message -> message.with(
-                        broker.policies().apply(account.id(), topic.name().address(), message.content())))
+                .map(message -> message.with(broker.policies()
+                        .apply(account.id(), topic.name().address(), message.content())
+                        .sentBy(account.id(), level)))
                 .toList();
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lease that was loaded from the journal is counted, and hides its message, even before the message is read from
  * its page. Such a lease is called <em>unread</em>. Every operation except {@link #takeAll}, {@link #takeLater},
- * {@link #leasedByReceiver}, {@link #messages} and {@link #leases} takes O(log n) time in the number of hidden messages and does not scan. Thread-safe: each method is
+ * {@link #leasedByReceiver}, {@link #messages}, {@link #hidesUnread} and {@link #leases} takes O(log n) time in the number of hidden messages and does not scan. Thread-safe: each method is
  * atomic and makes no outside calls.
  *
  * @param <R> the queue's own type of message reference
@@ -144,6 +144,17 @@ public final class VisibilityTable<R> {
         return Optional.of(entry.lease);
     }
 
+    /** Works like {@link #claimUnread} for the lease or back-off of this message. Returns false if another caller has claimed it. */
+    public synchronized boolean claimUnreadMessage(long messageId) {
+        var entry = entries.get(messageId);
+        if (entry == null || !entry.isHidden) {
+            return entry == null || !entry.isClaimed;
+        }
+        reveal(entry);
+        entry.isClaimed = true;
+        return true;
+    }
+
     /** Takes the message of a claimed lease if it has been read in the meantime. */
     public synchronized Optional<R> takeClaimed(long messageId) {
         var entry = entries.get(messageId);
@@ -155,7 +166,7 @@ public final class VisibilityTable<R> {
         var entry = entries.get(messageId);
         if (entry != null && entry.isClaimed && entry.lease != null) {
             entry.isClaimed = false;
-            insert(entry, entry.lease.visibleAt(), true);
+            insert(entry, entry.lease.visibleAt(), entry.lease.handle() != Lease.NO_HANDLE);
         }
     }
 
@@ -268,6 +279,17 @@ public final class VisibilityTable<R> {
         var entry = entries.get(messageId);
         return entry != null
                 && (entry.message != null || entry.isClaimed || (entry.lease != null && entry.lease.hidesAt(now)));
+    }
+
+    /** Returns when a hidden message becomes visible, or 0 if it is not hidden. */
+    public synchronized long hiddenUntil(long messageId) {
+        var entry = entries.get(messageId);
+        return entry != null && entry.isHidden ? entry.until : 0;
+    }
+
+    /** Returns whether a hidden message has not been read from its page yet. */
+    public synchronized boolean hidesUnread() {
+        return hidden.stream().anyMatch(entry -> entry.message == null);
     }
 
     /** Returns whether the message is hidden because a receiver owns it. */

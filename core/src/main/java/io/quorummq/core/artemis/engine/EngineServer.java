@@ -157,7 +157,9 @@ final class EngineServer extends TenantSessionServer
         this.context = context;
         this.deadLetters = new DeadLetters(this, security.owners(), context.clock(), context.level());
         this.router = new MessageRouter(
-                this, new UnstoredMessages(this, deadLetters::storeUndeliverable, context.drops()::record));
+                this,
+                new UnstoredMessages(this, deadLetters::storeUndeliverable, context.drops()::record),
+                context.level());
         this.repeatedSends =
                 new DuplicateSendHandler(this, answers, context.budget(), context.clock(), security.owners()::isRemote);
         this.paging = new PagingMemory(context.budget(), unpagedIdleMessages, this::getScheduledPool);
@@ -681,6 +683,6 @@ final class EngineServer extends TenantSessionServer
 
     private Storage.Engine engine() {
         return new Storage.Engine(
-                this, pageExecutorFactory, ioCriticalErrorListener, paging, context.unreadableItems());
+                this, pageExecutorFactory, ioCriticalErrorListener, paging, context.level(), context.unreadableItems());
     }
 }

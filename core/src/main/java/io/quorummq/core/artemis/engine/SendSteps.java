@@ -69,7 +69,7 @@ final class SendSteps implements ActiveMQServerMessagePlugin {
         router = server.router();
         router.recognizeFederationBy(federation::isStoring);
         admissions = context.part(TenantEngine.class).admissions();
-        var producerRules = new ProducerRulesPlugin(server, context.queues(), policy, context.clock());
+        var producerRules = new ProducerRulesPlugin(server, context.queues(), policy, context.clock(), context.level());
         var duplicateIds = server.repeatedSends();
         var deletedQueues = new DeletedQueueSendGuard();
         var arrival = new ArrivalRules(router, policy.limits(), context.clock());

@@ -17,7 +17,9 @@ public enum TransactionProperty {
     REMOTE_DUPLICATE_IDS,
     HAS_SEND_WITHOUT_ID,
     IS_POSTPONED,
-    DEAD_LETTER_SOURCE;
+    DEAD_LETTER_SOURCE,
+    /** The transaction is of limited size and runs on a paging thread, which must not wait for page writes. */
+    ON_PAGING_THREAD;
 
     /** Artemis numbers its own properties from 1. */
     private static final int FIRST_INDEX = 1100;

@@ -11,12 +11,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.RefsOperation;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransactionImpl;
 import org.jspecify.annotations.Nullable;
@@ -128,6 +132,15 @@ public final class OpenTransaction extends TransactionOperationAbstract {
 
     Map<ServerConsumer, UncommittedAcks> acknowledgements() {
         return consumers;
+    }
+
+    Stream<MessageReference> acknowledgedOf(Queue queue) {
+        return tx.getProperty(TransactionPropertyIndexes.REFS_OPERATION) instanceof RefsOperation acks
+                ? consumers.keySet().stream()
+                        .filter(consumer -> queue.equals(consumer.getQueue()))
+                        .flatMap(consumer -> acks.getListOnConsumer(consumer.getID()).stream())
+                        .filter(ref -> queue.equals(ref.getQueue()))
+                : Stream.empty();
     }
 
     /**

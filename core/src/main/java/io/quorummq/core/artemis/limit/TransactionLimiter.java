@@ -14,12 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.RoutingContext;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
@@ -99,6 +101,11 @@ public final class TransactionLimiter implements SendStep, ActiveMQServerMessage
             }
         }
         return byConsumer;
+    }
+
+    /** Returns the messages of the queue that consumers have acknowledged in transactions that are still open. */
+    public Stream<MessageReference> acknowledgedOf(Queue queue) {
+        return open.stream().flatMap(tracked -> tracked.acknowledgedOf(queue));
     }
 
     private OpenTransaction attach(Transaction tx, OpenTransaction tracked) {

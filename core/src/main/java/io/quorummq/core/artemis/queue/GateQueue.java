@@ -165,6 +165,11 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
         return purger.watermark();
     }
 
+    /** Returns whether a message that a consumer still holds has been deleted by clearing the queue. */
+    public boolean isCleared(MessageReference ref) {
+        return purger.isCleared(ref);
+    }
+
     public RedeliveryScheduler redelivery() {
         return redelivery;
     }

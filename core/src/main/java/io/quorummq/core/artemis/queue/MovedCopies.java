@@ -170,6 +170,7 @@ record MovedCopies(Queue queue, ActiveMQServer server, InstantSource clock) {
         var original = ref.getMessage();
         var copy =
                 MessageCopier.copyForMove(original, server.getStorageManager().generateID());
+        MessageRouter.of(server).withOrigin(original, copy);
         copy.setAddress(target);
         if (origin.source() == Origin.Source.QUEUE) {
             copy.referenceOriginalMessage(original, queue.getName());

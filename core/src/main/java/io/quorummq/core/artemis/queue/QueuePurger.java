@@ -293,7 +293,7 @@ final class QueuePurger {
     }
 
     /** Returns whether the message was in the queue when the queue was cleared. */
-    private boolean isCleared(MessageReference ref) {
+    boolean isCleared(MessageReference ref) {
         var place = ref.getSequence(); // A message has no sequence number yet while it is being delivered directly.
         return place <= lastClearedSequence && place > 0;
     }

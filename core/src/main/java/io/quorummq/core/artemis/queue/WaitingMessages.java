@@ -42,7 +42,7 @@ public final class WaitingMessages implements Iterator<MessageReference>, AutoCl
                 }
                 ref = all.next();
             }
-            next = matchesUnlessConsumed(ref) ? ref : null;
+            next = testUnlessConsumed(ref, matches) ? ref : null;
         }
         return true;
     }
@@ -51,7 +51,7 @@ public final class WaitingMessages implements Iterator<MessageReference>, AutoCl
      * Properties that are decoded after a message was consumed would stay charged to its address forever. The consumer
      * removes the last reference first, and then needs the message's monitor to read the size that it releases.
      */
-    private boolean matchesUnlessConsumed(MessageReference ref) {
+    public static boolean testUnlessConsumed(MessageReference ref, Predicate<MessageReference> matches) {
         if (ref.isPaged()) {
             return matches.test(ref);
         }

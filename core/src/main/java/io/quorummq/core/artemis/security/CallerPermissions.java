@@ -39,6 +39,11 @@ public final class CallerPermissions {
         return logged(account, permission, destination, findMissingPermission(account, permission, destination, true));
     }
 
+    /** Works like {@link #missingOnQueue}, but logs no denial. */
+    public boolean allowsOnQueue(String account, Permission permission, SimpleString destination) {
+        return findMissingPermission(account, permission, destination, true).isEmpty();
+    }
+
     private Optional<String> logged(
             String account, Permission permission, SimpleString address, Optional<String> lacking) {
         if (permission != Permission.SEE) {

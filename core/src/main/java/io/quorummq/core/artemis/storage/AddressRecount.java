@@ -99,8 +99,8 @@ final class AddressRecount {
                 summary.add(message);
             }
         }
-        if (page < lastPage && stored.isEmpty()) {
-            store.writeSummarySoon(page, summary);
+        if (stored.isEmpty()) {
+            store.writeSummarySoon(page, summary, page < lastPage);
         }
     }
 

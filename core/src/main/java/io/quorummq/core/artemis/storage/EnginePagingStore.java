@@ -111,7 +111,7 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
                 syncNonTransactional,
                 engine.server().getConfiguration()::isPurgePageFolders);
         this.memory = engine.paging();
-        this.summaries = new PageSummaryFiles(this);
+        this.summaries = new PageSummaryFiles(this, engine.level());
         this.manager = factory.getPagingManager();
         this.server = engine.server();
         this.allSettings = engine.server().getAddressSettingsRepository();
@@ -263,11 +263,21 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
         return summaries;
     }
 
-    /** Stores the summary of a full page that was read on another thread. */
-    void writeSummarySoon(long page, PageSummary summary) {
+    /** Returns false only if the page has no message with one of these IDs. Must be called on the executor of this store. */
+    public boolean mayHaveAny(long page, Set<Long> ids) {
+        return summaries.mayHaveAny(page, ids);
+    }
+
+    /** Stores the summary of a page that was read on another thread, or continues it if the page is not full. */
+    void writeSummarySoon(long page, PageSummary summary, boolean isFull) {
         execute(() -> {
             try {
-                summaries.write(page, summary);
+                var written = getCurrentPage();
+                if (isFull) {
+                    summaries.write(page, summary);
+                } else if (written != null && written.getPageId() == page) {
+                    summaries.resume(written, summary);
+                }
             } catch (Exception e) {
                 LOG.debug("Failed to store the summary of page {} of address {}", page, getAddress(), e);
             }

@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.storage.paging.PageRecordReader;
 import io.quorummq.core.artemis.storage.paging.PageSummary;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import org.apache.activemq.artemis.core.io.SequentialFile;
 import org.apache.activemq.artemis.core.paging.PagedMessage;
 import org.apache.activemq.artemis.core.paging.impl.Page;
@@ -24,18 +29,43 @@ final class PageSummaryFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PageSummaryFiles.class);
 
     private final EnginePagingStore store;
+    private final FeatureLevel level;
 
     /** The summary of the page that is being written, or null if earlier messages of that page are unknown. */
     private @Nullable PageSummary current;
 
     private long currentPage;
 
-    PageSummaryFiles(EnginePagingStore store) {
+    /** Spares a lookup the files of most pages. */
+    private final Map<Long, LongPredicate> idRanges = new ConcurrentHashMap<>();
+
+    PageSummaryFiles(EnginePagingStore store, FeatureLevel level) {
         this.store = store;
+        this.level = level;
+    }
+
+    /** Returns false only if the page has no message with one of these IDs. */
+    boolean mayHaveAny(long page, Set<Long> ids) {
+        synchronized (this) {
+            if (current != null && page == currentPage) {
+                return current.mayHaveAny(ids);
+            }
+        }
+        var range = idRanges.getOrDefault(page, _ -> true);
+        return ids.stream().anyMatch(range::test)
+                && read(page).map(summary -> summary.mayHaveAny(ids)).orElse(true);
+    }
+
+    /** Continues a summary of the page that an earlier engine was writing, unless that page has grown since it was read. */
+    synchronized void resume(Page page, PageSummary summary) {
+        if (current == null && page.getNumberOfMessages() == summary.messages()) {
+            current = summary;
+            currentPage = page.getPageId();
+        }
     }
 
     /** Records a message that was just written. The first message of a page completes the page before it. */
-    void written(Page page, PagedMessage message) throws Exception {
+    synchronized void written(Page page, PagedMessage message) throws Exception {
         if (page.getNumberOfMessages() == 1) {
             if (current != null && currentPage < page.getPageId()) {
                 write(currentPage, current);
@@ -43,7 +73,7 @@ final class PageSummaryFiles {
             current = new PageSummary();
             currentPage = page.getPageId();
         }
-        if (current != null) {
+        if (current != null && current.messages() < page.getNumberOfMessages()) {
             current.add(message);
         }
     }
@@ -72,7 +102,8 @@ final class PageSummaryFiles {
             var file = summaryFile(page);
             file.open();
             try {
-                file.writeDirect(summary.encode(messages.size()), false);
+                file.writeDirect(summary.encode(messages.size(), level.allows(FeatureLevel.MESSAGE_IDS)), false);
+                idRanges.put(page, summary.idRange());
             } finally {
                 file.close(false, false);
             }
@@ -90,7 +121,9 @@ final class PageSummaryFiles {
             try {
                 var stored = ByteBuffer.allocate(Math.toIntExact(file.size()));
                 file.read(stored);
-                return PageSummary.decode(stored, pageFile(page).size());
+                var summary = PageSummary.decode(stored, pageFile(page).size());
+                summary.ifPresent(found -> idRanges.computeIfAbsent(page, _ -> found.idRange()));
+                return summary;
             } finally {
                 file.close(false, false);
             }
@@ -101,6 +134,7 @@ final class PageSummaryFiles {
     }
 
     void delete(long page) throws Exception {
+        idRanges.remove(page);
         if (page == currentPage) {
             current = null;
         }

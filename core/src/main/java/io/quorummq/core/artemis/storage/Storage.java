@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.UnreadableItems;
 import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import java.io.File;
@@ -51,5 +52,6 @@ public interface Storage {
             ExecutorFactory pageExecutors,
             IOCriticalErrorListener onCriticalError,
             PagingMemory paging,
+            FeatureLevel level,
             UnreadableItems unreadableItems) {}
 }

@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.engine.TestTopics;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.MessageSelection;
 import io.quorummq.core.management.QueueManagement;
+import io.quorummq.core.management.Search;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttribute;
@@ -243,10 +244,8 @@ final class ConcurrentAdministrationTest {
                 entry("purge", always(queue -> now(management().purge(queue)))),
                 entry(
                         "browse",
-                        always(queue -> now(management()
-                                .browse(
-                                        queue,
-                                        new QueueManagement.BrowseRequest(MessageSelection.ALL, false, 0, 5, 10))))),
+                        always(queue ->
+                                now(management().browse(queue, new Search(MessageSelection.ALL, "", 0, 5), 10)))),
                 entry("list", always(queue -> {
                     engine.broker().queues().stream()
                             .filter(listed -> listed.name().value().equals(queue)) // Others are being deleted.

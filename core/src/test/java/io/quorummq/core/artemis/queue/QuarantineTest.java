@@ -16,7 +16,7 @@ import io.quorummq.core.artemis.engine.TestQueueAttributes;
 import io.quorummq.core.artemis.message.decode.PoisonMessageTest;
 import io.quorummq.core.artemis.message.unreadable.MessageExport;
 import io.quorummq.core.management.MessageSelection;
-import io.quorummq.core.management.QueueManagement.BrowseRequest;
+import io.quorummq.core.management.Search;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.thread.OffsetClock;
 import jakarta.jms.Session;
@@ -77,8 +77,9 @@ final class QuarantineTest {
     @ValueSource(strings = {"", TestEngine.PAGING})
     void queueContinuesAndALaterVersionDeliversTheMessages(String settings) throws Exception {
         try (var engine = withUnreadableMessages(settings)) {
-            var all = new BrowseRequest(MessageSelection.ALL, false, 0, 10, 10);
-            assertThat(now(engine.broker().management("").browse(ORDERS, all)).messages())
+            var all = new Search(MessageSelection.ALL, "", 0, 10);
+            assertThat(now(engine.broker().management("").browse(ORDERS, all, 10))
+                            .messages())
                     .hasSize(3);
             try (var core = engine.core();
                     var amqp = engine.amqp()) {

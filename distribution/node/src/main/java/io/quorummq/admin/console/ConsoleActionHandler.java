@@ -3,6 +3,7 @@ package io.quorummq.admin.console;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.rest.action.NativeRequests;
+import io.quorummq.rest.action.SelectionActions;
 import io.quorummq.rest.http.JsonResponseCodec;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.ClientConnection;
@@ -94,7 +95,11 @@ public final class ConsoleActionHandler {
                         id,
                         new UnmonitoredConnection(),
                         () -> new AuthenticatedRequest(
-                                id, 0, action, parameters, exchange.site().host()))
+                                id,
+                                0,
+                                SelectionActions.nameOf(action, parameters),
+                                parameters,
+                                exchange.site().host()))
                 .thenApply(answer -> answers.writeForClient(answer, id, 0));
     }
 

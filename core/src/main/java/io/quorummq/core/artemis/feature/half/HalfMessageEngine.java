@@ -71,7 +71,7 @@ public final class HalfMessageEngine implements RemoteCheckBacks.Receiver, Activ
         this.policy = policy;
         this.jms = new JmsHalfMessageHandler(
                 server,
-                new ProducerRulesPlugin(server, context.queues(), policy, context.clock()),
+                new ProducerRulesPlugin(server, context.queues(), policy, context.clock(), context.level()),
                 answers,
                 this::queueOf);
     }

@@ -1,19 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
+import io.quorummq.core.Audit;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.ErrorKind;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.management.BrowsedMessage;
+import io.quorummq.core.management.ExportPage;
 import io.quorummq.core.management.Inventory.ClientInfo;
+import io.quorummq.core.management.MessageChange;
+import io.quorummq.core.management.MessageImport;
 import io.quorummq.core.management.MessageMove;
+import io.quorummq.core.management.MessageSelection;
 import io.quorummq.core.management.QuarantineManagement;
 import io.quorummq.core.management.QueueDefinition;
 import io.quorummq.core.management.QueueManagement;
-import io.quorummq.core.management.QueueManagement.BrowseRequest;
-import io.quorummq.core.management.QueueManagement.BrowseResult;
 import io.quorummq.core.management.QueueManagement.ClosedConsumer;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
+import io.quorummq.core.management.Search;
+import io.quorummq.core.management.SearchResult;
 import io.quorummq.core.management.TailPage;
 import io.quorummq.core.management.TailRequest;
 import io.quorummq.core.message.MessageId;
@@ -26,20 +32,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the management operations on the Artemis engine and checks the operator's permissions for each. */
 record ArtemisManagement(
         OperatorAccess operator,
         MessageTransferService transfers,
         MoveRegistry running,
-        DeadLetterCounter census,
+
         DeliveryManager deliveries,
         TailEngine tails,
         FutureExecutor control,
         Function<Queue, CompletionStage<Void>> clear,
-        LongSupplier nanoTime)
+        MessageSearch.Context searches,
+        MessageImporter importer)
         implements QueueManagement {
     @Override
     public Optional<String> destinationOf(String name) {
@@ -59,20 +66,68 @@ record ArtemisManagement(
     }
 
     @Override
-    public CompletionStage<BrowseResult> browse(String name, BrowseRequest what) {
+    public CompletionStage<SearchResult<BrowsedMessage>> browse(String name, Search search, int bodyLength) {
         var queue = operator.queue("queueName", name, Permission.BROWSE);
-        var browser = new BacklogBrowser(queue, what, census.pagesOf(queue, what.selection()), nanoTime);
-        return what.isOfDelayed() ? control.call(browser::delayed) : browser.visible();
+        if (search.cursor().isEmpty() && !search.selection().hasOnlyStates()) {
+            Audit.log(operator.userId(), "searched queue " + name, Audit.now());
+        }
+        return new MessageSearch<BrowsedMessage>(
+                        searches, queue, search, (found, results) -> results.add(MessageView.of(found, bodyLength)))
+                .run();
+    }
+
+    @Override
+    public CompletionStage<ExportPage> export(String name, MessageSelection selection, String cursor) {
+        var queue = operator.queue("queueName", name, Permission.BROWSE);
+        if (cursor.isEmpty()) {
+            Audit.log(operator.userId(), "exported messages of queue " + name, Audit.now());
+        }
+        return new MessageExporter().run(searches, queue, selection, cursor);
+    }
+
+    @Override
+    public CompletionStage<MessageImport.Progress> importLines(String name, MessageImport request) {
+        var queue = operator.queue("queueName", name, Permission.SEND);
+        var began = Audit.now();
+        return importer.run(queue, operator, request).thenApply(progress -> {
+            if (progress.imported() > 0) {
+                Audit.log(operator.userId(), "imported " + progress.imported() + " messages into queue " + name, began);
+            }
+            return progress;
+        });
+    }
+
+    @Override
+    public CompletionStage<Boolean> cancelDelayed(String name, long id) {
+        return changeDelayed(MessageMove.Kind.DISCARD, name, id, null);
+    }
+
+    @Override
+    public CompletionStage<Boolean> reschedule(String name, long id, Duration delay) {
+        return changeDelayed(MessageMove.Kind.RESCHEDULE, name, id, new MessageChange.Delay(delay));
+    }
+
+    private CompletionStage<Boolean> changeDelayed(
+            MessageMove.Kind kind, String name, long id, @Nullable MessageChange change) {
+        var selection = MessageSelection.ofDelayed(id, operator.mayConsume(name) ? "" : operator.userId());
+        var request = new MessageMove.Request(kind, name, selection, "", 1, Integer.MAX_VALUE, change);
+        var job = new RunningMove(request, operator, RemoteQueues.NONE, transfers, searches);
+        return running.runUnlisted(job).thenApply(move -> {
+            if (move.state() != MessageMove.State.DONE) {
+                throw job.failure();
+            }
+            return move.moved() > 0;
+        });
     }
 
     @Override
     public CompletionStage<DeadLetterGroups> deadLetters() {
-        return census.of(operator.queues());
+        return searches.census().of(operator.queues());
     }
 
     @Override
     public MessageMove move(MessageMove.Request request, RemoteQueues remote) {
-        var move = new RunningMove(request, operator, remote, transfers, nanoTime);
+        var move = new RunningMove(request, operator, remote, transfers, searches);
         running.start(move, operator.tenants().at(move.address()));
         return move.progress();
     }

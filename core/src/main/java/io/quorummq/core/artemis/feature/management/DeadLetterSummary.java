@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
@@ -28,28 +29,38 @@ final class DeadLetterSummary {
     private static final DeadLetter OTHERS = new DeadLetter("", "other causes");
 
     private final Queue queue;
-    private final BacklogCursor backlog;
+    private final LoadedMessages memory;
+    private final PageCursor pages;
     private final List<Long> version;
     private final Map<DeadLetter, Group> groups = new HashMap<>();
-    private final Map<Long, LongSummaryStatistics> idsOfPages = new HashMap<>();
+
+    /** The page that {@link Group#pages} begin with, and the last one, which may have grown since. */
+    private long firstPage = Long.MAX_VALUE;
+
+    private long lastPage = -1;
 
     /**
      * The dead letters that have one cause.
      *
      * @param pages the pages that contain them, indexed backward from the last page
      */
-    private record Group(LongSummaryStatistics times, BitSet pages) {}
+    private record Group(LongSummaryStatistics times, BitSet pages) {
+        void count(MessageReference ref) {
+            times.accept(DeadLetterHistory.deadLetteredMillis(ref.getMessage()));
+        }
+    }
 
     private DeadLetterSummary(Queue queue) {
         this.queue = queue;
         this.version = versionOf(queue);
-        this.backlog = new BacklogCursor(queue);
+        this.memory = new LoadedMessages(queue);
+        this.pages = new PageCursor(queue, Set.of(), _ -> true);
     }
 
     /** Counts the dead letters by reading the whole queue, one page at a time. */
     static CompletableFuture<DeadLetterSummary> of(Queue queue) {
         var count = new DeadLetterSummary(queue);
-        return count.backlog.step(count::countMemory).thenCompose(count::countRemainingPages);
+        return count.memory.whenSettled(count.pages, count::countMemory).thenCompose(count::countRemainingPages);
     }
 
     private static List<Long> versionOf(Queue queue) {
@@ -60,37 +71,38 @@ final class DeadLetterSummary {
 
     private CompletableFuture<DeadLetterSummary> countRemainingPages(boolean hasPage) {
         return hasPage
-                ? backlog.step(this::countPage).thenCompose(this::countRemainingPages)
+                ? memory.whenSettled(pages, this::countPage).thenCompose(this::countRemainingPages)
                 : CompletableFuture.completedFuture(this);
     }
 
     private boolean countMemory() {
-        backlog.readMemory(this::add);
-        return backlog.nextPage(page -> true);
+        memory.readVisible(ref -> {
+            groupOf(ref).ifPresent(group -> group.count(ref));
+            return true;
+        });
+        return !pages.isAtEnd();
     }
 
-    private boolean countPage() throws Exception {
-        var ids = new LongSummaryStatistics();
-        for (var ref : backlog.readPage()) {
-            ids.accept(MessageSelector.idOf(ref));
-            add(ref).ifPresent(group -> group.pages().set(fromLast(backlog.page())));
+    private boolean countPage() {
+        for (var ref : pages.next()) {
+            lastPage = ref.getPagedMessage().getPageNumber();
+            firstPage = Math.min(firstPage, lastPage);
+            groupOf(ref).ifPresent(group -> {
+                group.pages().set(Math.toIntExact(lastPage - firstPage));
+                if (pages.isUnread(ref) && ((GateQueue) queue).gate().isVisible(ref)) {
+                    group.count(ref);
+                }
+            });
         }
-        idsOfPages.put(backlog.page(), ids);
-        return backlog.nextPage(page -> true);
+        return !pages.isAtEnd();
     }
 
-    private Optional<Group> add(MessageReference ref) {
+    private Optional<Group> groupOf(MessageReference ref) {
         return MessageMapper.deadLetter(ref.getMessage()).map(letter -> {
             var cause = new DeadLetter(letter.sourceQueue(), letter.reason());
             var key = groups.size() < GROUPS_MAX || groups.containsKey(cause) ? cause : OTHERS;
-            var group = groups.computeIfAbsent(key, first -> new Group(new LongSummaryStatistics(), new BitSet()));
-            group.times().accept(DeadLetterHistory.deadLetteredMillis(ref.getMessage()));
-            return group;
+            return groups.computeIfAbsent(key, first -> new Group(new LongSummaryStatistics(), new BitSet()));
         });
-    }
-
-    private int fromLast(long page) {
-        return Math.toIntExact(backlog.lastPage() - page);
     }
 
     boolean isOutdated() {
@@ -98,11 +110,17 @@ final class DeadLetterSummary {
     }
 
     Stream<DeadLetterGroup> groups() {
-        return groups.entrySet().stream().map(group -> {
-            var times = group.getValue().times();
-            return new DeadLetterGroup(
-                    queue.getName().toString(), group.getKey(), times.getCount(), times.getMin(), times.getMax());
-        });
+        return groups.entrySet().stream()
+                .filter(group -> group.getValue().times().getCount() > 0)
+                .map(group -> {
+                    var times = group.getValue().times();
+                    return new DeadLetterGroup(
+                            queue.getName().toString(),
+                            group.getKey(),
+                            times.getCount(),
+                            times.getMin(),
+                            times.getMax());
+                });
     }
 
     /**
@@ -115,14 +133,9 @@ final class DeadLetterSummary {
                 ofCause.or(group.pages());
             }
         });
-        return page -> {
-            var ids = idsOfPages.get(page);
-            if (ids == null || page >= backlog.lastPage()) {
-                return true;
-            }
-            return (!selection.isForDeadLetters() || ofCause.get(fromLast(page)))
-                    && (selection.ids().isEmpty()
-                            || selection.ids().stream().anyMatch(id -> id >= ids.getMin() && id <= ids.getMax()));
-        };
+        return page -> !selection.isForDeadLetters()
+                || page < firstPage
+                || page >= lastPage
+                || ofCause.get(Math.toIntExact(page - firstPage));
     }
 }

@@ -4,7 +4,9 @@ package io.quorummq.core.artemis.feature.management;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
+import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
 import io.quorummq.core.artemis.security.CallerPermissions;
@@ -15,11 +17,14 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.TopicBroker;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -35,6 +40,7 @@ public final class ManagementEngine implements SendStep.Provider, ActiveMQServer
     private final EngineContext context;
     private final CallerPermissions permissions;
     private final MessageTransferService transfers;
+    private final MessageImporter importer;
     private final DeadLetterCounter census;
     private final ClientAudit audit;
     private final MoveRegistry moves = new MoveRegistry();
@@ -51,10 +57,8 @@ public final class ManagementEngine implements SendStep.Provider, ActiveMQServer
         this.permissions = permissions;
         this.nanoTime = nanoTime;
         this.transfers = new MessageTransferService(
-                server,
-                policy,
-                (account, address, message) -> context.part(PluginEngine.class).apply(account, address, message),
-                context.clock());
+                server, policy, () -> context.part(PluginEngine.class), context.clock(), context.level());
+        this.importer = new MessageImporter(server, transfers);
         this.audit = new ClientAudit(server.getConfiguration().getManagementAddress());
         this.census = new DeadLetterCounter(server, context.queues(), nanoTime);
     }
@@ -78,16 +82,22 @@ public final class ManagementEngine implements SendStep.Provider, ActiveMQServer
         var operator = operator(account, tenant);
         var deliveries = new DeliveryManager(
                 operator, context.part(DeliverySettings.class), context.part(AcknowledgementMonitor.class));
+        var searches = new MessageSearch.Context(
+                server,
+                context.part(DelayEngine.class),
+                census,
+                context.part(ResourceLimitEngine.class).transactions(),
+                nanoTime);
         return new ArtemisManagement(
                 operator,
                 transfers,
                 moves,
-                census,
                 deliveries,
                 context.part(TailEngine.class),
                 control,
                 clear,
-                nanoTime);
+                searches,
+                importer);
     }
 
     private OperatorAccess operator(String account, Optional<TenantName> tenant) {
@@ -97,6 +107,11 @@ public final class ManagementEngine implements SendStep.Provider, ActiveMQServer
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
         return List.of(this, audit);
+    }
+
+    @Override
+    public Map<Byte, Consumer<RecordInfo>> recordReaders() {
+        return Map.of(ImportJournal.RECORD_TYPE, importer::read);
     }
 
     @Override

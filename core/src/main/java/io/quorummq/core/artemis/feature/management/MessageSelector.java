@@ -6,12 +6,16 @@ import io.quorummq.core.artemis.message.selector.FilterCorrector;
 import io.quorummq.core.artemis.message.selector.SelectorDepthLimit;
 import io.quorummq.core.artemis.message.selector.SelectorRewriter;
 import io.quorummq.core.artemis.message.selector.XPathCost;
+import io.quorummq.core.artemis.storage.message.MessageBody;
+import io.quorummq.core.artemis.storage.message.MessageIds;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.limit.ResourceLimits;
 import io.quorummq.core.management.MessageSelection;
+import io.quorummq.core.management.MessageSelection.TimeRange;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -21,7 +25,7 @@ import org.apache.activemq.artemis.utils.SelectorTranslator;
  * Tests whether a message meets the criteria, such as message IDs or a JMS selector, that an operator gave for browsing
  * or moving messages. It also validates the selector.
  */
-public final class MessageSelector implements Predicate<MessageReference> {
+public final class MessageSelector implements Predicate<FoundMessage> {
     private static final int SELECTOR_LENGTH_MAX = 4096;
 
     private final MessageSelection selection;
@@ -61,16 +65,28 @@ public final class MessageSelector implements Predicate<MessageReference> {
     }
 
     static long idOf(MessageReference ref) {
-        return MessageMapper.visibleId(ref.getMessage(), ref.getMessageID()).value();
+        return MessageIds.shown(ref.getMessage());
     }
 
     @Override
-    public boolean test(MessageReference ref) {
-        return (selection.ids().isEmpty() || selection.ids().contains(idOf(ref)))
+    public boolean test(FoundMessage found) {
+        if (!selection.includes(found.state())) {
+            return false;
+        }
+        var message = found.message();
+        return (selection.ids().isEmpty() || hasId(message, found.id()))
+                && (selection.enqueued().equals(TimeRange.ALWAYS)
+                        || selection.enqueued().contains(MessageMapper.enqueuedMillis(message)))
+                && (selection.sender().isEmpty() || selection.sender().equals(MessageIds.sender(message)))
                 && (!selection.isForDeadLetters()
-                        || MessageMapper.deadLetter(ref.getMessage())
+                        || MessageMapper.deadLetter(message)
                                 .filter(selection::includes)
                                 .isPresent())
-                && (filter.isEmpty() || filter.get().match(ref.getMessage()));
+                && (filter.isEmpty() || filter.get().match(message))
+                && (selection.text().isEmpty() || MessageBody.contains(message, selection.text()));
+    }
+
+    private boolean hasId(Message message, long id) {
+        return selection.ids().contains(id) || selection.ids().contains(MessageIds.origin(message, id));
     }
 }

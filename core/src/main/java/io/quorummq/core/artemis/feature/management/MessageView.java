@@ -4,10 +4,13 @@ package io.quorummq.core.artemis.feature.management;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageBody;
+import io.quorummq.core.artemis.storage.message.MessageEditor;
+import io.quorummq.core.artemis.storage.message.MessageIds;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.storage.message.MessageMetadataReader;
 import io.quorummq.core.management.BrowsedMessage;
 import io.quorummq.core.management.BrowsedMessage.Body;
+import io.quorummq.core.management.MessageState;
 import io.quorummq.core.message.MessageId;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -16,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.reader.MessageUtil;
 import org.jspecify.annotations.Nullable;
@@ -29,45 +31,48 @@ final class MessageView {
     private static final int PROPERTIES_MAX = 100;
     private static final int TEXT_LENGTH_MAX = 500;
 
-    /** The size above which the body is omitted, because a body can only be read in full. */
-    private static final long BODY_BYTES_MAX = 4 << 20;
-
     private static final int BASE64_GROUP = 4;
 
-    private final MessageReference ref;
-    private final Map<String, String> properties;
+    private MessageView() {}
 
-    MessageView(MessageReference ref) {
-        this.ref = ref;
-        this.properties = properties(ref.getMessage());
+    /** Returns the view with the given number of characters of the body. This may read a file. */
+    static BrowsedMessage of(FoundMessage found, int bodyLength) {
+        return of(found.message(), found.state(), found.attempts(), found.dueMillis(), bodyLength);
     }
 
-    /** Returns the view including the body. This may read a file. */
-    BrowsedMessage withBody(int bodyLength) {
-        var message = ref.getMessage();
+    /** Returns the view of a message that is in no queue yet. */
+    static BrowsedMessage of(Message message, int bodyLength) {
+        return of(message, MessageState.VISIBLE, 0, 0, bodyLength);
+    }
+
+    private static BrowsedMessage of(
+            Message message, MessageState state, int attempts, long dueMillis, int bodyLength) {
+        var id = MessageIds.shown(message);
         return new BrowsedMessage(
-                new MessageId(MessageSelector.idOf(ref)),
+                new MessageId(id),
+                new MessageId(MessageIds.origin(message, id)),
+                state,
+                dueMillis,
                 text(MessageMapper.sentId(message)),
                 MessageMapper.enqueuedMillis(message),
-                ref.getDeliveryCount(),
+                attempts,
                 message.getWholeMessageSize(),
-                headers(ref),
-                properties,
+                headers(message, state == MessageState.LEASED ? 0 : dueMillis),
+                properties(message),
                 MessageMetadataReader.read(message),
                 body(message, bodyLength),
                 MessageMapper.deadLetter(message),
                 DeadLetterHistory.of(message));
     }
 
-    private static Map<String, String> headers(MessageReference ref) {
-        var message = ref.getMessage();
+    private static Map<String, String> headers(Message message, long dueMillis) {
         var headers = new LinkedHashMap<String, String>();
         headers.put("storedAs", message.getProtocolName());
         headers.put("durable", text(message.isDurable()));
         headers.put("priority", text(message.getPriority()));
         headers.put("timestamp", time(message.getTimestamp()));
         headers.put("expiration", time(message.getExpiration()));
-        headers.put("deliveryTime", time(Math.max(ref.getScheduledDeliveryTime(), MessageMapper.dueMillis(message))));
+        headers.put("deliveryTime", time(Math.max(dueMillis, MessageMapper.dueMillis(message))));
         headers.put("correlationId", text(message.getCorrelationID()));
         var replyTo = message instanceof AMQPMessage
                 ? message.getReplyTo()
@@ -78,6 +83,7 @@ final class MessageView {
             headers.put("subject", text(amqp.getProperties().getSubject()));
             headers.put("contentType", text(amqp.getProperties().getContentType()));
         }
+        headers.put("editedBy", text(MessageEditor.editorOf(message)));
         headers.values().removeIf(String::isEmpty);
         return headers;
     }
@@ -99,7 +105,7 @@ final class MessageView {
     }
 
     private static Body body(Message message, int length) {
-        if (length == 0 || ConversionSizeLimit.of(message) > BODY_BYTES_MAX) {
+        if (length == 0 || ConversionSizeLimit.of(message) > MessageBody.DECODED_BYTES_MAX) {
             return new Body("", false, true);
         }
         var body = MessageBody.of(message);

@@ -7,6 +7,7 @@ import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.Send;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.management.MessageChange;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.remote.RemoteQueues;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.server.MessageReference;
 
 /**
@@ -28,7 +28,7 @@ final class MoveBatch {
     private final OperatorAccess operator;
     private final RemoteQueues remote;
     private final long messagesMax;
-    private final List<MessageReference> refs = new ArrayList<>();
+    private final List<FoundMessage> messages = new ArrayList<>();
     private final Map<Long, MoveTarget> targets = new HashMap<>();
 
     /** The reason why each target queue rejects messages, by queue name. Empty for queues that accept them. */
@@ -45,22 +45,25 @@ final class MoveBatch {
         this.messagesMax = messagesMax;
     }
 
-    /**
-     * Adds selected messages until the batch is full. Throws {@link io.quorummq.core.remote.AnswerPendingException} if
-     * a target must first be found on another shard, after which the batch must be discarded.
-     */
-    void fill(Iterator<MessageReference> messages, Predicate<MessageReference> isMeant) {
-        while (refs.size() < messagesMax && bytes < BYTES_MAX && messages.hasNext()) {
-            var ref = messages.next();
-            if (isMeant.test(ref)) {
-                offer(ref);
-            }
+    boolean hasRoom() {
+        return messages.size() < messagesMax && bytes < BYTES_MAX;
+    }
+
+    /** Adds selected messages until the batch is full. */
+    void fill(Iterator<FoundMessage> selected) {
+        while (hasRoom() && selected.hasNext()) {
+            offer(selected.next());
         }
     }
 
-    private void offer(MessageReference ref) {
+    /**
+     * Adds a message or skips it. Throws {@link io.quorummq.core.remote.AnswerPendingException} if its target must first be
+     * found on another shard, after which the batch must be discarded.
+     */
+    void offer(FoundMessage found) {
+        var ref = found.ref();
         var refusal = switch (request.kind()) {
-            case DISCARD -> "";
+            case DISCARD, RESCHEDULE -> "";
             case MOVE -> assignTarget(ref, request.target());
             case REDRIVE ->
                 MessageMapper.deadLetter(ref.getMessage())
@@ -68,8 +71,9 @@ final class MoveBatch {
                         .orElse("the message is not a dead letter, so a target queue is required");
         };
         if (refusal.isEmpty()) {
-            refs.add(ref);
-            bytes += ref.getMessage().getWholeMessageSize();
+            messages.add(found);
+            bytes += ref.getMessage().getWholeMessageSize()
+                    + (request.change() instanceof MessageChange.Edit edit ? edit.size() : 0);
         } else {
             skipped++;
             problem = refusal;
@@ -89,7 +93,7 @@ final class MoveBatch {
                 name,
                 first -> errorOf(
                         () -> operator.requireOnQueue("sourceQueue", name, Permission.SEND, target.destination())));
-        return refusal.isEmpty()
+        return refusal.isEmpty() && request.change() == null
                 ? errorOf(() -> target.local()
                         .flatMap(Send::rulesOf)
                         .ifPresent(rules -> BodySizeRule.check(rules, ref.getMessage())))
@@ -105,8 +109,8 @@ final class MoveBatch {
         }
     }
 
-    List<MessageReference> refs() {
-        return refs;
+    List<FoundMessage> messages() {
+        return messages;
     }
 
     /** Returns the target queues by message id. */

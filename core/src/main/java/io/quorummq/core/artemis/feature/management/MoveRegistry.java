@@ -2,12 +2,15 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.tenant.TenantUsage;
 import io.quorummq.core.management.MessageMove;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 
 /**
  * Tracks each tenant's running and recently finished jobs that move messages between queues, during the current
@@ -24,6 +27,9 @@ final class MoveRegistry {
     private static final int RUNNING_OF_TENANT_MAX = 2;
 
     private static final int ENDED_MAX = 50;
+    private static final int UNLISTED_MAX = 256;
+
+    private final Semaphore unlisted = new Semaphore(UNLISTED_MAX);
 
     /**
      * Keyed by tenant instance rather than name, so that a tenant that reuses the name of a deleted one does not
@@ -45,6 +51,17 @@ final class MoveRegistry {
         ended.stream().skip(ENDED_MAX).forEach(own::remove);
         own.addFirst(move);
         move.runNextBatch();
+    }
+
+    /** Runs the move of a single delayed message, whose caller waits for it. It is not listed. */
+    CompletionStage<MessageMove> runUnlisted(RunningMove move) {
+        if (!unlisted.tryAcquire()) {
+            throw CmqError.INTERNAL_ERROR
+                    .naming(UNLISTED_MAX + " delayed messages are being changed already, nothing was done")
+                    .withKind(ErrorKind.UNAVAILABLE);
+        }
+        move.runNextBatch();
+        return move.ended().whenComplete((_, _) -> unlisted.release());
     }
 
     synchronized List<RunningMove> of(TenantUsage tenant) {

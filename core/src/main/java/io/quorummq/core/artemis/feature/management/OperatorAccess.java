@@ -111,6 +111,17 @@ record OperatorAccess(
         reject(parameter, value, missingOnQueue(permission, destination));
     }
 
+    /** Returns whether the credential may consume from the queue, without logging a denial. */
+    boolean mayConsume(String name) {
+        return findNamed(name)
+                .filter(queue -> account.isEmpty()
+                        || (permissions.allowsOnQueue(account, Permission.RECEIVE, QueueAddress.destinationOf(queue))
+                                && new QueueOwnershipPolicy(server)
+                                        .missingPermission(account, queue, CheckType.CONSUME)
+                                        .isEmpty()))
+                .isPresent();
+    }
+
     boolean canSeeQueue(SimpleString destination) {
         return isInTenant(CompositeAddress.extractAddressName(destination))
                 && missingOnQueue(Permission.SEE, destination).isEmpty();

@@ -7,24 +7,37 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.feature.management.MessageTransferService.Transfer;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.WaitingMessages;
+import io.quorummq.core.artemis.queue.delay.BucketQueue;
+import io.quorummq.core.artemis.storage.message.DelayTicket;
+import io.quorummq.core.management.MessageChange;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.MessageMove.State;
+import io.quorummq.core.management.MessageState;
 import io.quorummq.core.remote.AnswerPendingException;
 import io.quorummq.core.remote.RemoteQueues;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Iterator;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,14 +56,25 @@ final class RunningMove {
      */
     private static final int EMPTY_LOOKS = 3;
 
+    /** How long a move waits for consumers to release or acknowledge the selected messages that they hold. */
+    private static final Duration RECALL_MAX = Duration.ofSeconds(5);
+
+    private static final Duration RECALL_PERIOD = Duration.ofMillis(100);
+
+    /** How often the disk is searched while due messages move between buckets, or from them to their queue. */
+    private static final int TRANSIT_ROUNDS_MAX = 2;
+
+    /** How often it is searched while messages that other queues share are stored again. */
+    private static final int ROUNDS_MAX = 50;
+
     private final Instant began = Audit.now();
     private final MessageMove.Request request;
     private final OperatorAccess operator;
     private final RemoteQueues remote;
     private final MessageTransferService transfers;
-    private final LongSupplier nanoTime;
+    private final MessageSearch.Context context;
     private final Queue source;
-    private final BacklogCursor backlog;
+    private final LoadedMessages memory;
     private final MessageSelector selector;
 
     /**
@@ -61,10 +85,27 @@ final class RunningMove {
 
     private final long started;
     private final CompletableFuture<MessageMove> ended = new CompletableFuture<>();
-    /** The selected messages of the current page that no batch has considered yet. */
-    private List<MessageReference> page = List.of();
+    /** The buckets and pages that remain to be searched. */
+    private final Deque<PageCursor> disk = new ArrayDeque<>();
 
-    private boolean hasPages = true;
+    /** The cursor of the queue's own pages. */
+    private PageCursor pages;
+
+    /** The selected messages that the first of {@link #disk} has returned, and that no batch has considered yet. */
+    private List<FoundMessage> page = List.of();
+
+    /** The IDs of the selection whose own message has not been moved. Copies of it may have been. */
+    private final Set<Long> missing;
+
+    private final long transitMark;
+    private long rewrites;
+    private int rounds;
+    private long recallsEndNanos;
+    private long held;
+
+    /** The storage IDs of the selected messages that consumers have held, and that are in another state once they release them. */
+    private final Set<Long> recalled = ConcurrentHashMap.newKeySet();
+
     private int emptyLooks;
     private long moved;
     private long skippedInMemory;
@@ -72,6 +113,7 @@ final class RunningMove {
     private String problem = "";
     private volatile MessageMove progress;
     private volatile boolean isCancelled;
+    private volatile @Nullable CmqException rejection;
 
     /** Creates the move, and throws if the request is invalid or not permitted. */
     RunningMove(
@@ -79,16 +121,26 @@ final class RunningMove {
             OperatorAccess operator,
             RemoteQueues remote,
             MessageTransferService transfers,
-            LongSupplier nanoTime) {
+            MessageSearch.Context context) {
         this.request = request;
         this.operator = operator;
         this.remote = remote;
         this.transfers = transfers;
-        this.nanoTime = nanoTime;
+        this.context = context;
         this.source = checkedSource(request, operator, remote);
+        if (request.change() instanceof MessageChange.Edit edit) {
+            transfers.requireUpgraded();
+            if (edit.body() != null && request.selection().hasOnlyStates() && request.messagesMax() == Long.MAX_VALUE) {
+                throw CmqError.PARAMETERS_ERROR.explained(
+                        "a new body would replace that of every message; select the message, for example by its ID");
+            }
+        }
         this.selector = new MessageSelector(request.selection());
         this.id = operator.server().getStorageManager().generateID();
-        this.backlog = new BacklogCursor(source);
+        this.memory = new LoadedMessages(source);
+        this.missing = new HashSet<>(request.selection().ids());
+        this.transitMark = source instanceof GateQueue gate ? gate.transit().mark() : 0;
+        this.pages = beginRound();
         this.started = transfers.clock().millis();
         this.progress = snapshot(State.RUNNING);
     }
@@ -98,7 +150,8 @@ final class RunningMove {
      * may have changed.
      */
     private static Queue checkedSource(MessageMove.Request request, OperatorAccess operator, RemoteQueues remote) {
-        var queue = operator.queue("queueName", request.queue(), Permission.RECEIVE);
+        var permission = request.selection().sender().isEmpty() ? Permission.RECEIVE : Permission.SEND;
+        var queue = operator.queue("queueName", request.queue(), permission);
         if (request.kind() != MessageMove.Kind.MOVE) {
             return queue;
         }
@@ -109,7 +162,7 @@ final class RunningMove {
                         .filter(found -> InternalQueues.of(found.name()).isEmpty()))
                 .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("targetQueue", name));
         operator.requireOnQueue("targetQueue", name, Permission.SEND, target.destination());
-        if (target.name().equals(queue.getName())) {
+        if (target.name().equals(queue.getName()) && request.change() == null) {
             throw CmqError.PARAMETERS_ERROR.because("targetQueue", name, "a queue other than queueName");
         }
         return queue;
@@ -117,6 +170,11 @@ final class RunningMove {
 
     MessageMove progress() {
         return progress;
+    }
+
+    /** Returns the error for a caller that has waited for a move that did not finish. */
+    CmqException failure() {
+        return Objects.requireNonNullElseGet(rejection, () -> CmqError.SEND_FAILED.explained(progress.problem()));
     }
 
     SimpleString address() {
@@ -132,10 +190,27 @@ final class RunningMove {
         return ended;
     }
 
+    CompletionStage<MessageMove> ended() {
+        return ended;
+    }
+
+    /** The buckets come first, because their messages move to the queue. */
+    private PageCursor beginRound() {
+        rounds++;
+        rewrites = context.delays().rewrites();
+        skippedOnPages = 0;
+        var selection = request.selection();
+        context.bucketsOf(source, selection)
+                .forEach(bucket -> disk.add(new PageCursor(bucket, selection.ids(), _ -> true)));
+        var own = context.pagesOf(source, selection);
+        disk.add(own);
+        return own;
+    }
+
     void runNextBatch() {
-        var begun = nanoTime.getAsLong();
+        var begun = context.nanoTime().getAsLong();
         BackgroundTasks.whenDone(
-                backlog.step(this::moveBatchOrWait).thenCompose(durable -> durable), (count, failure) -> {
+                memory.whenSettled(pages, this::moveBatchOrWait).thenCompose(durable -> durable), (count, failure) -> {
                     if (count == null) {
                         fail(FutureFailure.cause(failure));
                     } else {
@@ -162,69 +237,209 @@ final class RunningMove {
         if (!checkedSource(request, operator, remote).getID().equals(source.getID())) {
             throw CmqError.QUEUE_NOT_FOUND.because("queueName", request.queue());
         }
-        MoveBatch batch;
-        try (var selected = backlog.inMemory(this::isSelected)) {
-            batch = batchOf(selected, ref -> true);
+        if (emptyLooks >= EMPTY_LOOKS && page.isEmpty() && !disk.isEmpty()) {
+            return readDisk();
         }
+        var batch = batchFromMemory();
         skippedInMemory = batch.skipped();
-        if (!batch.refs().isEmpty()) {
+        if (!batch.messages().isEmpty()) {
             emptyLooks = 0;
-            return transfers.move(source, backlog.take(batch.refs()), batch.targets(), false, operator.userId());
+            var taken = memory.take(batch.messages());
+            return counted(taken, transfers.move(transferOf(batch), taken, false));
         }
         emptyLooks++;
-        return emptyLooks >= EMPTY_LOOKS && hasPages ? moveFromPage() : CompletableFuture.completedFuture(0);
+        recallDelivered();
+        return page.isEmpty() ? CompletableFuture.completedFuture(0) : moveFromDisk();
     }
 
-    private CompletionStage<Integer> moveFromPage() throws Exception {
-        if (page.isEmpty()) {
-            hasPages = backlog.nextPage(number -> true);
-            if (!hasPages) {
-                emptyLooks = 0;
-                return CompletableFuture.completedFuture(0);
+    private MoveBatch batchFromMemory() {
+        var batch = newBatch();
+
+        var states = request.selection().states();
+        if (states.contains(MessageState.VISIBLE)) {
+            try (var visible = new WaitingMessages(source, ref -> isSelected(FoundMessage.visible(ref)))) {
+                while (batch.hasRoom() && visible.hasNext()) {
+                    batch.offer(FoundMessage.visible(visible.next()));
+                }
             }
-            page = backlog.readPage().stream().filter(this::isSelected).toList();
         }
-        var unread = page.listIterator();
-        var batch = batchOf(unread, ref -> backlog.isUnread(ref) && isSelected(ref));
-        page = page.subList(unread.nextIndex(), page.size());
-        skippedOnPages += batch.skipped();
-        return transfers.move(source, batch.refs(), batch.targets(), true, operator.userId());
+        if (batch.hasRoom() && !states.equals(Set.of(MessageState.VISIBLE))) {
+            batch.fill(selected(memory.hidden()).iterator());
+        }
+        return noted(batch);
     }
 
-    private MoveBatch batchOf(Iterator<MessageReference> messages, Predicate<MessageReference> isMeant) {
+    private Stream<FoundMessage> selected(List<FoundMessage> messages) {
+        return messages.stream().filter(found -> found.testUnlessConsumed(this::isSelected));
+    }
+
+    /** A consumer of a messaging protocol cannot lose a message, but the next one need not get it. */
+    private void recallDelivered() {
+        var delivered = request.selection().includes(MessageState.LEASED)
+                ? selected(memory.delivered(context.transactions())).toList()
+                : List.<FoundMessage>of();
+        if (source instanceof GateQueue gate) {
+            delivered.forEach(found -> gate.gate().recall(found.ref(), RECALL_PERIOD.multipliedBy(10)));
+        }
+        delivered.forEach(found -> recalled.add(found.ref().getMessageID()));
+        held = delivered.size();
+    }
+
+    private CompletionStage<Integer> readDisk() {
+        var cursor = disk.getFirst();
+        if (cursor.isAtEnd()) {
+            disk.removeFirst();
+            if (disk.isEmpty()) {
+                emptyLooks = 0;
+                recallsEndNanos = context.nanoTime().getAsLong() + RECALL_MAX.toNanos();
+            }
+            return CompletableFuture.completedFuture(0);
+        }
+        return CompletableFuture.supplyAsync(cursor::next, cursor.executor())
+                .thenApplyAsync(
+                        refs -> {
+                            page = refs.stream()
+                                    .flatMap(ref -> selectedOnDisk(ref).stream())
+                                    .toList();
+                            return 0;
+                        },
+                        context.server().getThreadPool());
+    }
+
+    private Optional<FoundMessage> selectedOnDisk(MessageReference ref) {
+        var found = !(ref.getQueue() instanceof BucketQueue)
+                ? Optional.of(FoundMessage.unread(ref))
+                : context.delays()
+                        .ticketFor(source, ref.getMessage())
+                        .map(ticket -> FoundMessage.inBucket(ref, ticket));
+        return found.filter(message -> message.testUnlessConsumed(this::isSelected));
+    }
+
+    private CompletionStage<Integer> moveFromDisk() throws Exception {
+        var batch = newBatch();
+        var rest = page.listIterator();
+        var isInBucket = page.getFirst().ref().getQueue() instanceof BucketQueue;
+        if (!isInBucket && !(source instanceof GateQueue)) {
+            // Such a queue decides only when it reads a message whether that has been replaced.
+            skippedOnPages +=
+                    page.stream().filter(found -> pages.isUnread(found.ref())).count();
+            problem =
+                    "this kind of queue gives up a paged message only after it has read it; consume or move the earlier ones first";
+            page = List.of();
+            return CompletableFuture.completedFuture(0);
+        }
+        while (batch.hasRoom() && rest.hasNext()) {
+            var found = rest.next();
+            if (isInBucket) {
+                batch.offer(found);
+            } else if (pages.isUnread(found.ref())) {
+                selectedOnDisk(found.ref()).ifPresent(batch::offer);
+            }
+        }
+        page = page.subList(rest.nextIndex(), page.size());
+        skippedOnPages += noted(batch).skipped();
+        var transfer = transferOf(batch);
+        if (!isInBucket) {
+            var table = ((GateQueue) source).table();
+            var claimed = batch.messages().stream()
+                    .filter(found -> table.claimUnreadMessage(found.ref().getMessageID()))
+                    .toList();
+            return counted(claimed, transfers.move(transfer, claimed, true));
+        }
+        var taken = new ArrayList<FoundMessage>();
+        var refs = batch.messages().stream().map(FoundMessage::ref).toList();
+        return counted(taken, context.delays().remove(source, refs, transfer.end(), (remaining, tx) -> {
+            remaining.forEach(ref -> taken.add(batch.messages().get(refs.indexOf(ref))));
+            transfers.copy(transfer, taken, tx);
+        }));
+    }
+
+    private CompletionStage<Integer> counted(List<FoundMessage> taken, CompletionStage<Integer> durable) {
+        return durable.thenApply(count -> {
+            taken.forEach(found -> missing.remove(found.id()));
+            return count;
+        });
+    }
+
+    private MoveBatch newBatch() {
         var atOnce = Math.clamp(request.perSecond() / BATCHES_PER_SECOND, 1, BATCH_MAX);
-        var batch = new MoveBatch(request, operator, remote, Math.min(atOnce, remaining()));
-        batch.fill(messages, isMeant);
+        return new MoveBatch(request, operator, remote, Math.min(atOnce, request.messagesMax() - moved));
+    }
+
+    private MoveBatch noted(MoveBatch batch) {
         problem = batch.skipped() > 0 ? batch.problem() : problem;
         return batch;
     }
 
-    private boolean isSelected(MessageReference ref) {
-        return ref.getMessageID() < id && selector.test(ref);
+    private Transfer transferOf(MoveBatch batch) {
+        return new Transfer(source, request, batch.targets(), operator.account());
     }
 
-    private long remaining() {
-        var ids = request.selection().ids();
-        return Math.min(request.messagesMax(), ids.isEmpty() ? Long.MAX_VALUE : ids.size()) - moved;
+    /** A delayed message gets a new storage ID with each move, but keeps the ID that users see. */
+    private boolean isSelected(FoundMessage found) {
+        return (recalled.contains(found.ref().getMessageID()) || selector.test(found))
+                && (found.ref().getMessageID() < id || found.id() < id || isOldInBucket(found));
+    }
+
+    private boolean isOldInBucket(FoundMessage found) {
+        return DelayTicket.of(found.message())
+                .filter(ticket -> ticket.firstId() < id)
+                .isPresent();
+    }
+
+    private boolean isComplete() {
+        if (moved == request.messagesMax()
+                || (missing.isEmpty() && !request.selection().ids().isEmpty())) {
+            held = 0;
+            return true;
+        }
+        if (!disk.isEmpty() || emptyLooks < EMPTY_LOOKS || isAwaitingConsumers()) {
+            return false;
+        }
+        var mayHaveMissed = request.selection().includes(MessageState.DELAYED)
+                || request.selection().includes(MessageState.BACKING_OFF);
+        var hasMoved = rewrites != context.delays().rewrites()
+                || (rounds < TRANSIT_ROUNDS_MAX
+                        && source instanceof GateQueue gate
+                        && gate.transit().hasMovedSince(transitMark));
+        if (mayHaveMissed && hasMoved && held == 0 && rounds < ROUNDS_MAX) {
+            pages = beginRound();
+            return false;
+        }
+        return true;
+    }
+
+    private boolean isAwaitingConsumers() {
+        return disk.isEmpty()
+                && held > 0
+                && recallsEndNanos - context.nanoTime().getAsLong() > 0;
     }
 
     private void onBatchMoved(int count, long begun) {
         moved += count;
         source.deliverAsync(); // The move has freed memory for paged messages.
-        if (remaining() == 0 || (!hasPages && emptyLooks >= EMPTY_LOOKS)) {
+        if (isComplete()) {
+            if (held > 0) {
+                skippedInMemory += held;
+                problem = "a consumer holds the message; 'queue consumers' shows it and can close it";
+            }
             end(State.DONE);
         } else if (isCancelled) {
             end(State.CANCELLED);
         } else {
             progress = snapshot(State.RUNNING);
-            var pause =
-                    Duration.ofSeconds(count).dividedBy(request.perSecond()).minusNanos(nanoTime.getAsLong() - begun);
+            var pause = count == 0 && isAwaitingConsumers()
+                    ? RECALL_PERIOD
+                    : Duration.ofSeconds(count)
+                            .dividedBy(request.perSecond())
+                            .minusNanos(context.nanoTime().getAsLong() - begun);
             BackgroundTasks.after(operator.server().getScheduledPool(), pause, this::runNextBatch);
         }
     }
 
     private void fail(Throwable cause) {
         if (cause instanceof CmqException refusal) {
+            rejection = refusal;
             problem = refusal.message();
         } else {
             LOG.warn("Move {} failed", id, cause);

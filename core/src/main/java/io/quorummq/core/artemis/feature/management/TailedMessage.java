@@ -7,7 +7,6 @@ import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
-import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.reader.MessageUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,7 @@ final class TailedMessage {
 
     /** Must be called before other threads can use the message. */
     TailedMessage(Message message) throws ActiveMQException {
-        large = message.isLargeMessage() ? view(message, 0) : null;
+        large = message.isLargeMessage() ? MessageView.of(message, 0) : null;
         copy = large == null ? MessageCopier.copy(message, message.getMessageID()) : selectable(large);
         // The properties exist a second time once they are decoded.
         bytes = OVERHEAD_BYTES + 2L * copy.getEncodeSize();
@@ -42,10 +41,6 @@ final class TailedMessage {
         return message.setPriority((byte) metadata.priority()).setTimestamp(view.enqueued());
     }
 
-    private static BrowsedMessage view(Message message, int bodyLength) {
-        return new MessageView(MessageReference.Factory.createReference(message, null)).withBody(bodyLength);
-    }
-
     /** Returns the approximate memory that this takes. */
     long bytes() {
         return bytes;
@@ -56,6 +51,6 @@ final class TailedMessage {
     }
 
     BrowsedMessage withBody(int bodyLength) {
-        return large == null ? view(copy, bodyLength) : large;
+        return large == null ? MessageView.of(copy, bodyLength) : large;
     }
 }

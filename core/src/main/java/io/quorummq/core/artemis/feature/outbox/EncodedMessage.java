@@ -54,7 +54,8 @@ public final class EncodedMessage {
         return new EncodedMessage(true, recordOf(message), fileBytes, () -> StoredBody.openStored(message));
     }
 
-    private static byte[] recordOf(Message message) {
+    /** Returns the journal record, which has no body if the message is large. */
+    public static byte[] recordOf(Message message) {
         var head = message;
         if (message.isLargeMessage() && message instanceof ICoreMessage) {
             var headers = new CoreMessage(message.getMessageID(), 0);
@@ -99,7 +100,8 @@ public final class EncodedMessage {
         return large.toMessage();
     }
 
-    private static LargeServerMessage withoutFile(StorageManager storage, long id, Message head) throws Exception {
+    /** Creates a large message from its decoded record. The caller adds the bytes of its file. */
+    public static LargeServerMessage withoutFile(StorageManager storage, long id, Message head) throws Exception {
         var large = head instanceof LargeServerMessage amqp
                 ? storage.onLargeMessageCreate(id, amqp)
                 : storage.createCoreLargeMessage(id, head);

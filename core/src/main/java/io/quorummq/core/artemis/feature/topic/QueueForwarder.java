@@ -133,6 +133,7 @@ final class QueueForwarder implements Divert {
             recreateIfMissing(target);
         }
         var copy = MessageCopier.copy(message, server.getStorageManager().generateID());
+        MessageRouter.of(server).withOrigin(message, copy);
         copy.setAddress(target);
         copy.setRoutingType(RoutingType.ANYCAST);
         copy.removeExtraBytesProperty(Message.HDR_ROUTE_TO_IDS);

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.api.core.Message;
@@ -68,10 +69,10 @@ public final class MqttFields {
         return byPosition.values();
     }
 
-    /** Sets user properties, in place of all that have the same names. */
-    public static void setUserProperties(Message core, Map<String, Object> values) {
+    /** Sets user properties, in place of all that have the same names or one of the removed ones. */
+    public static void setUserProperties(Message core, Map<String, Object> values, Set<String> removed) {
         var pairs = new ArrayList<>(orderedUserProperties(core));
-        pairs.removeIf(pair -> values.containsKey(pair.getKey()));
+        pairs.removeIf(pair -> values.containsKey(pair.getKey()) || removed.contains(pair.getKey()));
         values.forEach((name, value) -> pairs.add(Map.entry(name, value.toString())));
         List.copyOf(core.getPropertyNames()).stream()
                 .filter(key -> USER_PROPERTY.matcher(key).matches())

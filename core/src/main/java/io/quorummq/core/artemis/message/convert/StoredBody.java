@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
@@ -119,7 +121,26 @@ public final class StoredBody {
                 : message.getDataBuffer();
     }
 
-    private static long storedLength(Message message) {
+    /** Returns whether the body has one of these byte sequences, which are given as ISO 8859-1 text. */
+    public static boolean containsAny(Message message, List<String> sequences) {
+        var overlap = sequences.stream().mapToInt(String::length).max().orElse(0);
+        try (var in = open(message)) {
+            var window = "";
+            for (var piece = in.readNBytes(1 << 16); piece.length > 0; piece = in.readNBytes(1 << 16)) {
+                window = window.substring(Math.max(0, window.length() - overlap))
+                        + new String(piece, StandardCharsets.ISO_8859_1);
+                if (sequences.stream().anyMatch(window::contains)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException("failed to read the body of message " + message.getMessageID(), e);
+        }
+    }
+
+    /** Returns the number of bytes that {@link #openStored} yields. */
+    public static long storedLength(Message message) {
         try {
             return message instanceof LargeServerMessage large
                     ? large.getLargeBodyReader().getSize()

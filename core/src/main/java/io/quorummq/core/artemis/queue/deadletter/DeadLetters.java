@@ -198,8 +198,7 @@ public final class DeadLetters {
             throws Exception {
         var type = target.isConfigured() ? null : RoutingType.ANYCAST;
         Callable<Message> letters = () -> {
-            var copy = MessageCopier.copyForMove(
-                    message, server.getStorageManager().generateID());
+            var copy = copyOf(message);
             var failure = cause.lastFailure().filter(_ -> level.allows(FeatureLevel.RETRY_POLICIES));
             record(message, copy, new DeadLetter(from.getName().toString(), cause.reason(), failure), deliveries);
             copy.referenceOriginalMessage(message, from.getName());
@@ -261,9 +260,12 @@ public final class DeadLetters {
     /** Works like {@link #storeUndeliverable} with copies of the message. */
     public boolean storeUndeliverableCopy(Message message, Undeliverable why, @Nullable Transaction tx)
             throws Exception {
-        Callable<Message> copies = () ->
-                MessageCopier.copyForMove(message, server.getStorageManager().generateID());
-        return storeUndeliverable(copies, why, tx);
+        return storeUndeliverable(() -> copyOf(message), why, tx);
+    }
+
+    private Message copyOf(Message message) throws ActiveMQException {
+        var copy = MessageCopier.copyForMove(message, server.getStorageManager().generateID());
+        return MessageRouter.of(server).withOrigin(message, copy);
     }
 
     /** Stores an undeliverable dead letter on this shard. One that names its queue bypasses the diverts of the address. */

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.queue.balance.MessageLedger;
 import io.quorummq.core.artemis.queue.delay.DeliveryPlanner.DeliveryPlan;
+import io.quorummq.core.artemis.storage.message.DelayTicket;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.TimingWheel.Bucket;
 import io.quorummq.core.queue.MessageEnd;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.delay;
 
+import io.quorummq.core.artemis.storage.message.DelayTicket;
 import java.util.Comparator;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 

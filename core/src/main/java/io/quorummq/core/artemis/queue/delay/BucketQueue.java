@@ -8,6 +8,7 @@ import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
+import org.apache.activemq.artemis.core.paging.cursor.impl.PageSubscriptionImpl.PageCursorInfo;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.QueueFactory;
@@ -59,6 +60,14 @@ public final class BucketQueue extends QueueImpl {
     /** Returns whether the message was already consumed, even if a page iterator still returns it. */
     boolean isDeleted(PagedReference ref) {
         return store.isDeleted(ref);
+    }
+
+    /** Returns whether the message has not left this bucket. Only the scheduler's thread can rely on that. */
+    boolean holds(PagedReference ref) {
+        var message = ref.getPagedMessage();
+        return !isDeleted(ref)
+                && !(getPageSubscription().locatePageInfo(message.getPageNumber()) instanceof PageCursorInfo page
+                        && page.isRemoved(message.getMessageNumber()));
     }
 
     /** Always returns true, so that Artemis never reads a page into memory. */

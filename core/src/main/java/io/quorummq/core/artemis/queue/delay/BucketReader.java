@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.queue.delay.DurableCommit.StoreStoppedException;
+import io.quorummq.core.artemis.storage.message.DelayTicket;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.extension.ArtemisFields;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
+import io.quorummq.core.artemis.storage.message.DelayTicket;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -51,7 +52,7 @@ public final class DelayAwareMirror implements MirrorController {
     public void sendMessage(Transaction tx, Message message, RoutingContext context) {
         var routed = context;
         if (MirrorIds.isRecorded(message)) {
-            if (tx instanceof Move) {
+            if (tx instanceof Move move && !move.isMirroring) {
                 return;
             }
             // The original context lists only the bucket.
@@ -114,8 +115,20 @@ public final class DelayAwareMirror implements MirrorController {
     /** A transaction that moves messages into or out of buckets. Only the messages that it kills are removed for good. */
     static final class Move extends TransactionImpl {
 
+        private boolean isMirroring;
+
         Move(StorageManager storage) {
             super(storage);
+        }
+
+        /** Adds work that stores new messages, which the mirrors must get. */
+        void mirroring(DelayedMessageMover.TransactionalWork work) throws Exception {
+            isMirroring = true;
+            try {
+                work.in(this);
+            } finally {
+                isMirroring = false;
+            }
         }
     }
 

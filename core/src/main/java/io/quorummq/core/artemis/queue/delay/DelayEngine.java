@@ -3,14 +3,18 @@ package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.storage.commit.AfterCommit;
+import io.quorummq.core.artemis.storage.message.DelayTicket;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.DelayMeter;
 import io.quorummq.core.delay.TimingWheel.Bucket;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -224,7 +228,7 @@ public final class DelayEngine implements SendStep.Provider {
                 wanted,
                 found -> {
                     scheduler.withdraw(found);
-                    mover.withdraw(found, queue.getID());
+                    mover.withdraw(found, queue.getID(), MessageEnd.PURGED, _ -> {});
                 },
                 most);
     }
@@ -282,6 +286,38 @@ public final class DelayEngine implements SendStep.Provider {
         var found = new ArrayList<MessageReference>();
         return search(queue, wanted, messages -> messages.forEach(waiting -> found.add(waiting.ref())), most)
                 .thenApply(count -> found);
+    }
+
+    /** Returns the buckets that may have messages for the queue, in an order that is the same on every leader. */
+    public List<BucketQueue> bucketsOf(Queue queue) {
+        var candidates = hasCounted() ? of(index.bucketsOf(queue.getID())) : buckets.all();
+        return candidates.stream()
+                .sorted(Comparator.comparing(bucket -> bucket.getName().toString()))
+                .toList();
+    }
+
+    /** Returns a number that grows when messages leave one queue, and so are stored again in another place for their other queues. */
+    public long rewrites() {
+        return mover.rewrites();
+    }
+
+    /** Returns the ticket of a message in a bucket, if the queue is one of its destinations. */
+    public Optional<DelayTicket> ticketFor(Queue queue, Message message) {
+        return DelayTicket.of(message)
+                .filter(ticket -> planner.liveQueueIds(ticket).contains(queue.getID()));
+    }
+
+    /**
+     * Ends messages that were read from one bucket for this queue only, unless they have left that bucket since.
+     *
+     * @param copier adds its work for the remaining messages to the same transaction, or throws to leave them
+     * @return their number, when the removal is durable
+     */
+    public CompletableFuture<Integer> remove(
+            Queue queue, List<MessageReference> refs, MessageEnd end, BucketRemovalJob.Copier copier) {
+        var job = new BucketRemovalJob(queue.getID(), refs, end, copier, planner, mover, scheduler);
+        scheduler.submit(job);
+        return job.removed();
     }
 
     private CompletableFuture<Long> search(

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.storage.StorageCallback;
+import io.quorummq.core.artemis.storage.message.DelayTicket;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.TimingWheel;
 import java.time.InstantSource;

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.queue.delay.DelayDestinations.Destination;
 import io.quorummq.core.artemis.queue.delay.DeliveryPlanner.DeliveryPlan;
 import io.quorummq.core.artemis.queue.delay.DurableCommit.StoreStoppedException;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
+import io.quorummq.core.artemis.storage.message.DelayTicket;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.DelayMeter;
 import io.quorummq.core.delay.TimingWheel;
@@ -18,6 +19,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -40,6 +42,8 @@ import org.slf4j.LoggerFactory;
  */
 final class DelayedMessageMover {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedMessageMover.class);
+
+    private final AtomicLong rewrites = new AtomicLong();
 
     private final ActiveMQServer server;
     private final DelayDestinations destinations;
@@ -124,11 +128,12 @@ final class DelayedMessageMover {
 
     private void moveTogether(List<BucketEntry> batch) throws Exception {
         var now = clock.millis();
-        settle(
+        inOneTransaction(tx -> settle(
                 batch,
                 waiting -> planner.plan(now, waiting.ticket(), waiting.ref().getMessage()),
                 now,
-                Long.MAX_VALUE);
+                Long.MAX_VALUE,
+                tx));
     }
 
     /** Delivers these messages to the given queue before they are due, and returns when that is durable. */
@@ -137,7 +142,7 @@ final class DelayedMessageMover {
         Function<BucketEntry, DeliveryPlan> decide =
                 waiting -> planner.plan(now, waiting.ticket(), waiting.ref().getMessage(), id -> id == queueId);
         try {
-            settle(messages, decide, now, now);
+            inOneTransaction(tx -> settle(messages, decide, now, now, tx));
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
@@ -146,38 +151,57 @@ final class DelayedMessageMover {
     }
 
     /** Removes the given queue from the destinations of these messages, and returns when that is durable. */
-    void withdraw(List<BucketEntry> messages, long queueId) {
+    void withdraw(List<BucketEntry> messages, long queueId, MessageEnd end, TransactionalWork first) {
+        var isShared =
+                messages.stream().anyMatch(waiting -> waiting.ticket().queues().size() > 1);
         try {
-            settle(messages, waiting -> planWithout(queueId, waiting.ticket()), clock.millis(), Long.MAX_VALUE);
+            inOneTransaction(tx -> {
+                ((DelayAwareMirror.Move) tx).mirroring(first);
+                settle(
+                        messages,
+                        waiting -> planWithout(queueId, end, waiting.ticket()),
+                        clock.millis(),
+                        Long.MAX_VALUE,
+                        tx);
+            });
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
             throw new IllegalStateException("failed to delete delayed messages of queue " + queueId, e);
         }
+        if (isShared) {
+            rewrites.incrementAndGet();
+        }
     }
 
-    private DeliveryPlan planWithout(long queueId, DelayTicket ticket) {
+    long rewrites() {
+        return rewrites.get();
+    }
+
+    private DeliveryPlan planWithout(long queueId, MessageEnd end, DelayTicket ticket) {
         var stay = planner.liveQueueIds(ticket).stream()
                 .filter(id -> id != queueId)
                 .toList();
-        return new DeliveryPlan(List.of(), stay, Map.of(queueId, MessageEnd.PURGED));
+        return new DeliveryPlan(List.of(), stay, Map.of(queueId, end));
     }
 
     /** A delivered message becomes visible by the given time at the latest. */
     private void settle(
-            List<BucketEntry> messages, Function<BucketEntry, DeliveryPlan> decide, long now, long visibleBy)
+            List<BucketEntry> messages,
+            Function<BucketEntry, DeliveryPlan> decide,
+            long now,
+            long visibleBy,
+            Transaction tx)
             throws Exception {
-        inOneTransaction(tx -> {
-            var plans = new ArrayList<DeliveryPlan>();
-            for (var waiting : messages) {
-                var plan = decide.apply(waiting);
-                put(waiting, plan, now, visibleBy, tx);
-                plans.add(plan);
-            }
-            for (var i = 0; i < messages.size(); i++) {
-                take(messages.get(i), plans.get(i), tx);
-            }
-        });
+        var plans = new ArrayList<DeliveryPlan>();
+        for (var waiting : messages) {
+            var plan = decide.apply(waiting);
+            put(waiting, plan, now, visibleBy, tx);
+            plans.add(plan);
+        }
+        for (var i = 0; i < messages.size(); i++) {
+            take(messages.get(i), plans.get(i), tx);
+        }
     }
 
     private void inOneTransaction(TransactionalWork work) throws Exception {
@@ -358,7 +382,7 @@ final class DelayedMessageMover {
     }
 
     @FunctionalInterface
-    private interface TransactionalWork {
+    interface TransactionalWork {
         void in(Transaction tx) throws Exception;
     }
 }

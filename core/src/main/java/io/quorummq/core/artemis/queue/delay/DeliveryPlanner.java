@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.queue.delay.DelayDestinations.Destination;
+import io.quorummq.core.artemis.storage.message.DelayTicket;
 import io.quorummq.core.queue.MessageEnd;
 import java.util.ArrayList;
 import java.util.HashMap;

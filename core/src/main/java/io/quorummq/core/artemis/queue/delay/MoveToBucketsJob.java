@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.queue.delay.DelayDestinations.Destination;
 import io.quorummq.core.artemis.queue.delay.DurableCommit.StoreStoppedException;
+import io.quorummq.core.artemis.storage.message.DelayTicket;
 import java.util.List;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue.gate;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.thread.DeadlineTimer;
 import io.quorummq.core.visibility.VisibilityTable;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -158,6 +159,10 @@ public final class VisibilityGate {
 
     /** Hides a message that a consumer has released if it is not visible yet, and returns whether it did. */
     public boolean hideAgain(MessageReference ref) {
+        var recall = ref.getProtocolData(Recall.class);
+        if (recall != null && recall.untilMillis() > now()) {
+            ref.setScheduledDeliveryTime(Math.max(ref.getScheduledDeliveryTime(), recall.untilMillis()));
+        }
         if (ref.isAlreadyAcked() || !hide(ref)) {
             return false;
         }
@@ -196,4 +201,11 @@ public final class VisibilityGate {
     public void scheduleWakeUp() {
         alarm.set(table.nextDue());
     }
+
+    /** Keeps a message from the next consumer if its present one releases it within the given time, so that it can be taken. */
+    public void recall(MessageReference ref, Duration time) {
+        ref.setProtocolData(Recall.class, new Recall(now() + time.toMillis()));
+    }
+
+    private record Recall(long untilMillis) {}
 }

@@ -23,6 +23,7 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.plugin.MessageRejectedException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -91,17 +92,7 @@ public final class PluginEngine implements SendStep.Provider, MessagePolicyCheck
             return message;
         }
         var checked = new CheckedMessage(new ApiSource(message), account, address, owners);
-        try {
-            plugins.check(checked);
-        } catch (MessageRejectedException e) {
-            throw CmqError.PARAMETERS_ERROR
-                    .explained(String.valueOf(e.getMessage()))
-                    .withKind(ErrorKind.REJECTED_BY_PLUGIN);
-        } catch (PolicyUnavailableException e) {
-            throw CmqError.SEND_FAILED
-                    .explained(e.getMessage() + ", nothing was done")
-                    .withKind(ErrorKind.UNAVAILABLE);
-        }
+        checkForApi(checked);
         if (checked.added().isEmpty()) {
             return message;
         }
@@ -118,8 +109,7 @@ public final class PluginEngine implements SendStep.Provider, MessagePolicyCheck
 
     /** Has the policies check the message of a client, and adds the properties that they set. */
     public void apply(String account, SimpleString address, Message message) throws ActiveMQException {
-        var destination = CompositeAddress.extractAddressName(address).toString();
-        var checked = new CheckedMessage(new ClientSource(message, bodyBytesMax), account, destination, owners);
+        var checked = checked(account, address, message);
         try {
             plugins.check(checked);
         } catch (MessageRejectedException e) {
@@ -127,10 +117,42 @@ public final class PluginEngine implements SendStep.Provider, MessagePolicyCheck
         } catch (PolicyUnavailableException e) {
             throw new SendRejectedException(String.valueOf(e.getMessage()));
         }
+        addProperties(checked, message);
+    }
+
+    /** Does the same for a message that an operator edits or imports, with the errors of the HTTP APIs. */
+    public void applyForOperator(String account, SimpleString address, Message message) {
+        if (hasPolicies()) {
+            var checked = checked(account, address, message);
+            checkForApi(checked);
+            addProperties(checked, message);
+        }
+    }
+
+    private CheckedMessage checked(String account, SimpleString address, Message message) {
+        var destination = CompositeAddress.extractAddressName(address).toString();
+        return new CheckedMessage(new ClientSource(message, bodyBytesMax), account, destination, owners);
+    }
+
+    private void checkForApi(CheckedMessage checked) {
+        try {
+            plugins.check(checked);
+        } catch (MessageRejectedException e) {
+            throw CmqError.PARAMETERS_ERROR
+                    .explained(String.valueOf(e.getMessage()))
+                    .withKind(ErrorKind.REJECTED_BY_PLUGIN);
+        } catch (PolicyUnavailableException e) {
+            throw CmqError.SEND_FAILED
+                    .explained(e.getMessage() + ", nothing was done")
+                    .withKind(ErrorKind.UNAVAILABLE);
+        }
+    }
+
+    private static void addProperties(CheckedMessage checked, Message message) {
         if (!checked.added().isEmpty()) {
             checked.added().forEach(message::putObjectProperty);
             if (MqttFields.isFromMqtt(message)) {
-                MqttFields.setUserProperties(message, checked.added());
+                MqttFields.setUserProperties(message, checked.added(), Set.of());
             }
             MessageEncoding.update(message);
         }

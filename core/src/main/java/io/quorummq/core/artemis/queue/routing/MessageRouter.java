@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.routing;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.queue.routing.RoutingOutcome.NotStored;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
+import io.quorummq.core.artemis.storage.message.MessageIds;
 import io.quorummq.core.queue.MessageEnd;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,7 @@ public final class MessageRouter implements SendStep {
     private static final int DEPTH_MAX = 64;
 
     private final ActiveMQServer server;
+    private final FeatureLevel level;
     private final TargetInspector targets;
     private final UnstoredMessages unstored;
     private final QueueSelection selection;
@@ -55,8 +58,9 @@ public final class MessageRouter implements SendStep {
         MessageRouter router();
     }
 
-    public MessageRouter(ActiveMQServer server, UnstoredMessages unstored) {
+    public MessageRouter(ActiveMQServer server, UnstoredMessages unstored, FeatureLevel level) {
         this.server = server;
+        this.level = level;
         this.targets = new TargetInspector(server);
         this.unstored = unstored;
         this.selection = new QueueSelection(server, targets, unstored);
@@ -217,6 +221,7 @@ public final class MessageRouter implements SendStep {
             UnstoredMessages.deleteBody(copy);
             return;
         }
+        withOrigin(original.message, copy);
         original.hasCopies = true;
         original.isReplaced |= divert.isExclusive();
         if (original.leavesQueue()) {
@@ -388,5 +393,13 @@ public final class MessageRouter implements SendStep {
         return server.getPagingManager().getPageStore(CompositeAddress.extractAddressName(address))
                         instanceof EnginePagingStore pages
                 && pages.dropsMessages();
+    }
+
+    /** Gives a copy that becomes a message of its own the origin ID of the original, and returns the copy. */
+    public Message withOrigin(Message original, Message copy) {
+        if (level.allows(FeatureLevel.MESSAGE_IDS)) {
+            MessageIds.noteOrigin(original, copy);
+        }
+        return copy;
     }
 }

@@ -134,7 +134,8 @@ public final class UnstoredMessages {
     }
 
     private Message copyOf(Message message) throws ActiveMQException {
-        return MessageCopier.copyForMove(message, server.getStorageManager().generateID());
+        var copy = MessageCopier.copyForMove(message, server.getStorageManager().generateID());
+        return MessageRouter.of(server).withOrigin(message, copy);
     }
 
     void deleteSpares(Routing root) {

@@ -68,8 +68,13 @@ public record ApiSend(
     }
 
     /** Describes a move that adds the given number of messages to a queue. */
-    public static ApiSend move(Queue queue, int count) {
-        return toQueue(queue, count, List.of(), false, () -> 0);
+    public static ApiSend move(Queue queue, int count, boolean isDelayed) {
+        return toQueue(queue, count, List.of(), isDelayed, () -> 0);
+    }
+
+    /** Describes a request of an import, whose messages are not known yet. */
+    public static ApiSend importing(Queue queue, long bytes) {
+        return toQueue(queue, 0, List.of(), false, () -> bytes);
     }
 
     private static ApiSend toQueue(

@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.routing.MessageRouter;
 import io.quorummq.core.artemis.queue.routing.Origin;
+import io.quorummq.core.artemis.storage.message.MessageIds;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.storage.message.SourceTopic;
 import io.quorummq.core.queue.QueueRecord;
@@ -39,6 +40,9 @@ public record ArrivalRules(MessageRouter router, SendLimits limits, InstantSourc
         }
         if (routing.origin() == Origin.CLIENT && message instanceof ICoreMessage) {
             SourceTopic.forget(message);
+        }
+        if (routing.origin() == Origin.FEDERATION) {
+            MessageIds.forgetOrigin(message);
         }
         var isOfProducer = routing.root().origin().source() == Origin.Source.PRODUCER;
         if (isOfProducer

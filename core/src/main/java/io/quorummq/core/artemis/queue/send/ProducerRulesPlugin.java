@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue.send;
 
+import io.quorummq.core.Accounts;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.SendStep;
 import io.quorummq.core.artemis.message.MessageEncoding;
@@ -8,8 +10,10 @@ import io.quorummq.core.artemis.message.RoutingTypes;
 import io.quorummq.core.artemis.message.convert.DurabilityUpgrade;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import io.quorummq.core.artemis.storage.message.MessageIds;
 import io.quorummq.core.thread.OffsetClock;
 import java.time.InstantSource;
+import java.util.Objects;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -29,12 +33,18 @@ public final class ProducerRulesPlugin implements SendStep {
     private final ActiveMQServer server;
     private final SendPolicy policy;
     private final InstantSource clock;
+    private final FeatureLevel level;
     private final DelayRules delays;
     private final ClassicDelayHandler classicDelays;
     private final QueueLookup lookup;
 
     public ProducerRulesPlugin(
-            ActiveMQServer server, GateQueueRegistry queues, SendPolicy policy, InstantSource clock) {
+            ActiveMQServer server,
+            GateQueueRegistry queues,
+            SendPolicy policy,
+            InstantSource clock,
+            FeatureLevel level) {
+        this.level = level;
         this.server = server;
         this.policy = policy;
         this.clock = clock;
@@ -87,6 +97,10 @@ public final class ProducerRulesPlugin implements SendStep {
         var changed = offset > 0 && !ClassicDelayHandler.isClassic(session) && delays.shift(message, offset);
         changed |= classicDelays.apply(session, message);
         changed |= delays.apply(message);
+        MessageIds.forgetOrigin(message);
+        if (message.hasScheduledDeliveryTime() && level.allows(FeatureLevel.MESSAGE_IDS)) {
+            MessageIds.noteSender(message, Accounts.idOf(Objects.toString(session.getValidatedUser(), "")));
+        }
         OversizedMessagePlugin.claimIfBridged(message);
         var target = lookup.targetOf(message, address);
         if (target.isPresent()) {

@@ -47,8 +47,11 @@ public final class SendPath {
             BODY_SIZE, MEMORY_ALARM, RATE, DISK, QUEUE_LENGTH, ADDRESS_BLOCKED, ADDRESS_DROPPING, QUEUE_OPEN);
 
     /** A message that the management API moves. Messages that are too large for the target were already skipped. */
-    public static final SendPath MANAGEMENT_MOVE =
-            new SendPath(DISK, QUEUE_LENGTH, ADDRESS_BLOCKED, ADDRESS_DROPPING, QUEUE_OPEN);
+    public static final SendPath MANAGEMENT_MOVE = new SendPath(
+            DISK, QUEUE_LENGTH, TENANT_DELAYS, QUEUE_DELAYS, ADDRESS_BLOCKED, ADDRESS_DROPPING, QUEUE_OPEN);
+
+    /** A request of an import. Each of its messages then passes {@link #MANAGEMENT_MOVE}. */
+    public static final SendPath IMPORT_REQUEST = new SendPath(QUEUE_OPEN, DISK, MEMORY_ALARM, RATE);
 
     // A message from a client of an Artemis protocol passes the next four paths in this order, and is validated and
     // prepared for storage between them. Artemis itself applies the address's full policy to it.

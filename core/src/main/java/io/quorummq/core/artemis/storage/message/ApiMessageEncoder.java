@@ -99,6 +99,9 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
         if (shown.value() != id) {
             MessageMapper.setVisibleId(encoded, id, shown);
         }
+        if (!message.sender().isEmpty()) {
+            MessageIds.noteSender(encoded, message.sender());
+        }
         return encoded.setAddress(address);
     }
 

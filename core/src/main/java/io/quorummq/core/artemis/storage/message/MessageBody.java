@@ -41,11 +41,27 @@ import org.slf4j.LoggerFactory;
  */
 public record MessageBody(String text, boolean isBase64) {
     private static final Logger LOG = LoggerFactory.getLogger(MessageBody.class);
+    /** The size of the largest body that an operator sees as text, because a body can only be decoded as a whole. */
+    public static final long DECODED_BYTES_MAX = 4 << 20;
+
     private static final MessageBody EMPTY = new MessageBody("", false);
 
     /** Reads the body. A large one waits for the memory that this takes. */
     public static MessageBody of(Message message) {
         return ConversionMemory.ofThisProcess().compute(ConversionCost.ofDecoding(message), () -> read(message));
+    }
+
+    /** Returns whether the body has this text, even among bytes that are no text. A very large body is searched as it is stored. */
+    public static boolean contains(Message message, String text) {
+        var bytes = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        if (ConversionSizeLimit.of(message) > DECODED_BYTES_MAX) {
+            var ofCore = new String(text.getBytes(StandardCharsets.UTF_16LE), StandardCharsets.ISO_8859_1);
+            return StoredBody.containsAny(message, List.of(bytes, ofCore));
+        }
+        var body = of(message);
+        return body.isBase64
+                ? new String(Base64.getDecoder().decode(body.text), StandardCharsets.ISO_8859_1).contains(bytes)
+                : body.text.contains(text);
     }
 
     private static MessageBody read(Message message) {

@@ -26,7 +26,7 @@ public final class MessageMapper {
      * The property that holds the id that CMQ callers see, if it differs from the internal id. Its value is the
      * internal id followed by the visible one.
      */
-    private static final SimpleString MESSAGE_ID = SimpleString.of(InternalProperties.PREFIX + "MESSAGE_ID");
+    static final SimpleString MESSAGE_ID = SimpleString.of(InternalProperties.PREFIX + "MESSAGE_ID");
 
     /**
      * The property that holds the dead-letter reason, alongside Artemis' {@code _AMQ_ORIG_QUEUE}. AMQP consumers see
@@ -149,8 +149,10 @@ public final class MessageMapper {
         var message = ref.getMessage();
         var body = MessageBody.of(message);
         var enqueued = enqueuedMillis(message);
+        var id = visibleId(message, ref.getMessageID());
         return new Delivery(
-                visibleId(message, ref.getMessageID()),
+                id,
+                new MessageId(MessageIds.origin(message, id.value())),
                 new ReceiptHandle(lease.handle()),
                 body.text(),
                 body.isBase64(),

@@ -63,6 +63,14 @@ public final class LazyMessageList implements LinkedList<PagedMessage> {
         return new Cursor(content.get());
     }
 
+    /** Returns an iterator that begins with the given message, without decoding those before it. */
+    public LinkedListIterator<PagedMessage> iterator(int first) {
+        var cursor = new Cursor(content.get());
+        cursor.number = first;
+        cursor.upcoming = first < size() ? content.get().message(first) : null;
+        return cursor;
+    }
+
     @Override
     public void forEach(Consumer<PagedMessage> action) {
         new Cursor(content.get()).forEachRemaining(action);

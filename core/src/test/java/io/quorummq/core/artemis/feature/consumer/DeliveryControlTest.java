@@ -12,7 +12,7 @@ import io.quorummq.core.artemis.engine.TestQueueAttributes;
 import io.quorummq.core.management.DeliveryStatus;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.MessageSelection;
-import io.quorummq.core.management.QueueManagement.BrowseRequest;
+import io.quorummq.core.management.Search;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.CmqQueueService;
@@ -115,13 +115,13 @@ class DeliveryControlTest {
             setPaused(engine, true);
             engine.send("first", "second", "third");
             var management = engine.broker().management("");
-            var all = new BrowseRequest(MessageSelection.ALL, false, 0, 10, 10);
-            assertThat(now(management.browse("orders", all)).messages()).hasSize(3);
+            var all = new Search(MessageSelection.ALL, "", 0, 10);
+            assertThat(now(management.browse("orders", all, 10)).messages()).hasSize(3);
 
             management.move(
                     new MessageMove.Request(MessageMove.Kind.DISCARD, "orders", MessageSelection.ALL, "", 1, 100));
             await().atMost(PATIENCE).until(() -> management.moves().get(0).state() == MessageMove.State.DONE);
-            assertThat(now(management.browse("orders", all)).messages()).hasSize(2);
+            assertThat(now(management.browse("orders", all, 10)).messages()).hasSize(2);
             now(management.purge("orders"));
             engine.send("later");
             setPaused(engine, false);

@@ -13,11 +13,14 @@ import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.MessageMove.Kind;
 import io.quorummq.core.management.MessageMove.State;
 import io.quorummq.core.management.MessageSelection;
+import io.quorummq.core.management.MessageState;
 import io.quorummq.core.management.QueueManagement;
 import io.quorummq.core.management.QueueStatistics;
+import io.quorummq.core.management.Search;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.tenant.TenantName;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.nio.file.Path;
@@ -124,12 +127,21 @@ final class MessageMoveTest {
         engine.receive(1, PATIENCE);
 
         await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(browse("orders", MessageSelection.ALL, false, 149))
+                .untilAsserted(() -> assertThat(browse("orders", MessageSelection.ALL, 149))
                         .extracting(message -> message.body().text())
                         .isEqualTo(numbers(150, 200)));
-        assertThat(browse("orders", where("n = 7"), false, 0).get(0).properties())
-                .containsEntry("n", "7");
-        assertThat(browse("orders", MessageSelection.ALL, true, 0))
+        assertThat(browse("orders", where("n = 7"), 0).get(0).properties()).containsEntry("n", "7");
+        var delayed = new MessageSelection(
+                Set.of(),
+                Set.of(MessageState.DELAYED),
+                "",
+                "",
+                "",
+                "",
+                MessageSelection.TimeRange.ALWAYS,
+                "",
+                TenantName.DEFAULT);
+        assertThat(browse("orders", delayed, 0))
                 .extracting(message -> message.body().text())
                 .containsExactly("tomorrow");
         assertThat(engine.receive(1, PATIENCE))
@@ -149,7 +161,7 @@ final class MessageMoveTest {
                         .extracting(group -> group.queue() + " " + group.cause().sourceQueue() + " " + group.count())
                         .containsExactly("DLQ com.acme 40", "DLQ orders 40", "DLQ other 40"));
         await().atMost(PATIENCE)
-                .until(() -> browse("DLQ", new MessageSelection(Set.of(), "orders", "", ""), false, 0)
+                .until(() -> browse("DLQ", new MessageSelection(Set.of(), "orders", "", ""), 0)
                                 .size()
                         == 40);
 
@@ -182,7 +194,7 @@ final class MessageMoveTest {
         }
         engine.restart();
 
-        var back = browse("jobs", MessageSelection.ALL, false, 0).get(0);
+        var back = browse("jobs", MessageSelection.ALL, 0).get(0);
         assertThat(back.deadLetter()).isEmpty();
         assertThat(back.history())
                 .extracting(event -> event.cause().sourceQueue() + event.attempts())
@@ -300,8 +312,8 @@ final class MessageMoveTest {
                         now -> now.state() != State.RUNNING);
     }
 
-    private List<BrowsedMessage> browse(String queue, MessageSelection selection, boolean delayed, int offset) {
-        return now(management().browse(queue, new QueueManagement.BrowseRequest(selection, delayed, offset, 100, 100)))
+    private List<BrowsedMessage> browse(String queue, MessageSelection selection, int offset) {
+        return now(management().browse(queue, new Search(selection, "", offset, 100), 100))
                 .messages();
     }
 

@@ -193,10 +193,14 @@ class DeliveryAttemptCountingTest {
                 fill(engine, client.queue(), 3, place, "poison");
             }
 
-            for (int death = 1; death <= 3; death++) {
+            // The restart forgets the first crash, so two more precede the one that proves the cause.
+            for (int death = 1; death <= 4; death++) {
                 for (var client : CrashingClient.all(place)) {
-                    // The last attempt may be delivered alone.
-                    assertThat(client.workUntilKilled(engine, death == 3 ? 1 : 3))
+                    if (death == 4 && client.equals(new CrashingClient(Protocol.AMQP, Session.SESSION_TRANSACTED))) {
+                        continue; // Its transaction has named the message each time.
+                    }
+                    // The last attempt is delivered alone.
+                    assertThat(client.workUntilKilled(engine, death == 4 ? 1 : 3))
                             .as("%s, death %d", client, death)
                             .isEqualTo("poison");
                 }

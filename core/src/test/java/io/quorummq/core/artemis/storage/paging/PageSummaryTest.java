@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.storage.paging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,8 @@ final class PageSummaryTest {
             assertThat(total.messages()).isEqualTo(3);
             assertThat(total.bytes()).isEqualTo(300);
         });
-        assertThat(summary.encode(PAGE_BYTES)).isEqualTo(stored(1));
+        assertThat(summary.encode(PAGE_BYTES, true)).isEqualTo(stored(1));
+        assertThat(summary.mayHaveAny(Set.of(5L))).as("without hashes").isTrue();
     }
 
     @ParameterizedTest

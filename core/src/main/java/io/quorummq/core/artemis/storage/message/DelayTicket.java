@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.queue.delay;
+package io.quorummq.core.artemis.storage.message;
 
 import io.quorummq.core.artemis.message.unreadable.UnreadableContent;
 import java.nio.ByteBuffer;
@@ -23,7 +23,7 @@ import org.apache.activemq.artemis.reader.MessageUtil;
  * @param firstReceived the time of the first delivery, or 0
  * @param queues the ids of the destination queues
  */
-record DelayTicket(long firstId, long shownId, long due, int deliveries, long firstReceived, List<Long> queues) {
+public record DelayTicket(long firstId, long shownId, long due, int deliveries, long firstReceived, List<Long> queues) {
     /** The property that holds the ticket. Artemis hides names with this prefix from JMS applications. */
     private static final SimpleString PROPERTY =
             SimpleString.of(MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_DELAYED");
@@ -32,17 +32,17 @@ record DelayTicket(long firstId, long shownId, long due, int deliveries, long fi
     private static final int SIZE_WITHOUT_QUEUES = Byte.BYTES + 4 * Long.BYTES + Integer.BYTES;
 
     /** Copies the list. */
-    DelayTicket {
+    public DelayTicket {
         queues = List.copyOf(queues);
     }
 
     /** Returns the ticket for a redelivery at the given time that does not count the last delivery. */
-    DelayTicket redeliveredAt(long time) {
+    public DelayTicket redeliveredAt(long time) {
         return new DelayTicket(firstId, shownId, time, deliveries - 1, firstReceived, queues);
     }
 
     /** Attaches this ticket to the message. */
-    void attachTo(Message message) {
+    public void attachTo(Message message) {
         var bytes = ByteBuffer.allocate(SIZE_WITHOUT_QUEUES + queues.size() * Long.BYTES)
                 .put(VERSION)
                 .putLong(firstId)
@@ -57,12 +57,12 @@ record DelayTicket(long firstId, long shownId, long due, int deliveries, long fi
     }
 
     /** Removes the ticket from a message that is being delivered to its queue. */
-    static void detachFrom(Message message) {
+    public static void detachFrom(Message message) {
         message.removeExtraBytesProperty(PROPERTY);
     }
 
     /** Returns the ticket of a message, or empty if it has no valid one. */
-    static Optional<DelayTicket> of(Message message) {
+    public static Optional<DelayTicket> of(Message message) {
         byte[] bytes;
         try {
             bytes = message.getExtraBytesProperty(PROPERTY);

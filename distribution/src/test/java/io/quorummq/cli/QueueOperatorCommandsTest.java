@@ -194,7 +194,7 @@ final class QueueOperatorCommandsTest {
         assertThat(shell.out("queue browse browsed --selector", "n = 7"))
                 .containsOnlyOnce("message ")
                 .containsPattern("property +n=7")
-                .containsPattern("attempts +0");
+                .containsPattern("receives +0");
     }
 
     @Test

@@ -36,7 +36,7 @@ final class MessagePrinter {
         line(out, "state", message.text("state") + (due > 0 ? " until " + Instant.ofEpochMilli(due) : ""));
         line(out, "enqueued", Instant.ofEpochMilli(message.number("enqueuedMillis")));
         line(out, "sent as", message.text("sentId"));
-        line(out, "attempts", message.number("attempts"));
+        line(out, "receives", message.number("attempts"));
         line(out, "bytes", message.number("size"));
         line(out, "source", message.text("sourceQueue"));
         line(out, "reason", message.text("reason"));
@@ -63,7 +63,7 @@ final class MessagePrinter {
         time(out, "enqueued", message.number("enqueueTime"));
         time(out, "expires", message.number("expireTime"));
         line(out, "sent as", message.text("producerMsgId"));
-        line(out, "attempts", message.number("dequeueCount"));
+        line(out, "receives", message.number("dequeueCount"));
         line(out, "source", message.text("deadLetterSourceQueue"));
         line(out, "reason", message.text("deadLetterReason"));
         failure(out, message);

@@ -150,7 +150,7 @@ record MessageLines(TenantName tenant) {
         try {
             line = JsonValues.parseResponse(text.getBytes(StandardCharsets.UTF_8));
         } catch (CmqException e) {
-            throw CmqError.CANNOT_PARSE.because(
+            throw CmqError.PARAMETERS_ERROR.because(
                     "text",
                     text,
                     text.indexOf(0) >= 0

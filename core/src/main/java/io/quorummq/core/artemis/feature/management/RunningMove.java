@@ -440,7 +440,7 @@ final class RunningMove {
     private void fail(Throwable cause) {
         if (cause instanceof CmqException refusal) {
             rejection = refusal;
-            problem = refusal.message();
+            problem = refusal.details().text();
         } else {
             LOG.warn("Move {} failed", id, cause);
             problem = "see the leader's log for the cause; each message is in one of the two queues";

@@ -119,7 +119,7 @@ public final class MessageEditor {
     private static String textOf(MessageBody body) {
         if (body.isBase64()) {
             throw CmqError.PARAMETERS_ERROR.because(
-                    "msgBodyEncoding", "base64", "text, because the message is a text message");
+                    "bodyEncoding", "base64", "text, because the message is a text message");
         }
         return body.text();
     }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -301,16 +302,22 @@ final class EditAndImportTest {
     }
 
     @Test
-    void searchReadsThePagesOfALastValueQueue() throws Exception {
+    void selectionReachesThePagesOfALastValueQueue() throws Exception {
         try (var cmq = node.cmq()) {
             cmq.callAndWait("DeclareQueue", Map.of("queueName", "paged.values", "lastValueKey", "n"));
         }
         fill("paged.values", 200);
 
         assertThat(Files.readAllLines(export("paged.values", 200))).hasSize(200);
-        assertThat(shell.runExpecting(1, "queue purge paged.values --yes --text=body199")
-                        .err())
-                .contains("only after it has read it");
+        assertThat(shell.out("queue purge paged.values --yes --text=body19")).isEqualTo("11 deleted, 0 stayed");
+        try (var jms = jms("core")) {
+            var consumer = jms.createConsumer(jms.createQueue("paged.values"));
+            assertThat(Stream.generate(() -> consumer.receiveBody(String.class, PATIENCE_MILLIS))
+                            .limit(189))
+                    .doesNotHaveDuplicates()
+                    .noneMatch(body -> body.startsWith("body19"));
+        }
+        await().until(() -> shell.out("queue purge paged.values --dry-run").equals("0 selected"));
     }
 
     @Test
@@ -351,6 +358,60 @@ final class EditAndImportTest {
 
             assertThat(patient.out("queue purge held --yes --state=leased")).isEqualTo("1 deleted, 0 stayed");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"groups, 1, false", "groups, 1, true", "paged.groups, 1, true", "paged.groups, 0, true"})
+    void editedMessageStaysTheFirstOfItsGroup(String prefix, int isOrdered, boolean restarts) throws Exception {
+        var queue = prefix + isOrdered + restarts;
+        shell.out("queue create " + queue + " orderedGroups=" + isOrdered);
+        var ids = Stream.of("created", "paid", "shipped")
+                .map(body -> shell.out("send --group=g " + queue + " " + body))
+                .toList();
+        if (restarts) {
+            receive(queue);
+        }
+        var edit = "queue move " + queue + " " + queue + " --body=corrected ";
+
+        assertThat(shell.runExpecting(1, edit + "--id=" + ids.get(1)).err()).contains("lose its place");
+        shell.out(edit + "--id=" + ids.get(0));
+        if (restarts) {
+            node.restartAfter(Duration.ZERO);
+        }
+
+        assertThat(Stream.generate(() -> shell.out("receive --wait=30 --delete " + queue))
+                        .limit(3))
+                .containsExactly("corrected", "paid", "shipped");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "amqp"})
+    void importIntoAnotherTenantNamesItsQueues(String protocol) throws Exception {
+        var source = "asked-" + protocol;
+        var other = " --tenant=of" + protocol;
+        shell.out("tenant create of" + protocol);
+        Stream.of(source + other, "archive" + other, source).forEach(queue -> shell.out("queue create " + queue));
+        try (var jms = jms(protocol)) {
+            jms.createProducer().setJMSReplyTo(jms.createQueue("replies")).send(jms.createQueue(source), "question");
+        }
+        shell.out("message dead-letter " + source + " " + receive(source).text("receiptHandle"));
+        await().until(() -> !shell.rows("queue browse DLQ --source=" + source).isEmpty());
+        var there = directory.resolve(source + "-there");
+        var back = directory.resolve(source + "-back");
+        shell.out("queue export DLQ " + there + " --source=" + source);
+
+        shell.out("queue import archive " + there + other);
+
+        assertThat(shell.out("queue redrive archive" + other)).isEqualTo("1 moved, 0 stayed");
+        assertThat(await().until(() -> shell.rows("queue browse " + source + other), rows -> !rows.isEmpty())
+                        .getFirst()
+                        .object("headers")
+                        .get("replyTo"))
+                .asString()
+                .endsWith("of" + protocol + ".replies");
+        shell.out("queue export " + source + " " + back + other);
+        shell.out("queue import " + source + " " + back);
+        assertThat(receive(source).text("replyTo")).isEqualTo("replies");
     }
 
     @Test

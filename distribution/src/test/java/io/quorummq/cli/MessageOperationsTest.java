@@ -211,6 +211,22 @@ final class MessageOperationsTest {
     }
 
     @Test
+    void tailContinuesUnderAnotherLeaderAndSaysSo() throws Exception {
+        run("queue create tailed");
+        var tail = "GET /queues/tailed/tail?waitSeconds=30&cursor=";
+        var cursor = json("GET /queues/tailed/tail").text("nextCursor");
+
+        changeLeader();
+
+        var interrupted = json(tail + cursor);
+        assertThat(interrupted.members()).containsEntry("interrupted", true);
+        json("POST /queues/tailed/messages after");
+        assertThat(json(tail + interrupted.text("nextCursor")).rows("messages"))
+                .extracting(row -> row.text("body"))
+                .containsExactly("after");
+    }
+
+    @Test
     void cancelingLeavesTheCopiesOfOtherSubscribers() throws Exception {
         try (var connection = cluster.amqp("n1", ShardedCluster.OPERATOR)) {
             var session = connection.createSession();

@@ -68,6 +68,7 @@ record MessageLines(TenantName tenant) {
     private static final Set<String> OTHERS = Set.of(
             "id",
             "originId",
+            "tenant",
             "state",
             "enqueueMillis",
             "receiveCount",
@@ -93,6 +94,9 @@ record MessageLines(TenantName tenant) {
         var line = new LinkedHashMap<String, Object>();
         line.put("id", message.id().toString());
         line.put("originId", message.originId().toString());
+        if (!tenant.isDefault()) {
+            line.put("tenant", tenant.toString());
+        }
         line.put("state", message.state().label());
         line.put("enqueueMillis", message.enqueued());
         line.put("receiveCount", message.attempts());
@@ -181,12 +185,14 @@ record MessageLines(TenantName tenant) {
             limits.checkMessageBytes(message.size());
             return new MessageImport.Plain(message, due.orElse(0));
         }
+        var exporter = params.text("tenant").map(TenantName::new).orElse(TenantName.DEFAULT);
         return new MessageImport.Stored(
                 params.integer("part").orElse(1),
                 (int) params.within("parts", 1, Integer.MAX_VALUE).orElse(1),
                 stored(params.required("stored")),
                 due,
-                restored -> differences(line, restored));
+                exporter,
+                restored -> new MessageLines(exporter).differences(line, restored));
     }
 
     private static ByteBuffer stored(String text) {
@@ -216,9 +222,7 @@ record MessageLines(TenantName tenant) {
         for (var name : FIELDS) {
             if (line.containsKey(name) && !isSame(line.get(name), was.get(name))) {
                 throw CmqError.PARAMETERS_ERROR.because(
-                        name,
-                        line.get(name),
-                        "the value in stored, which is " + was.getOrDefault(name, "none") + " in this tenant");
+                        name, line.get(name), "the value in stored, which is " + was.getOrDefault(name, "none"));
             }
         }
         var changes = new HashMap<String, Object>();

@@ -2,6 +2,7 @@
 package io.quorummq.core.management;
 
 import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.tenant.TenantName;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,7 @@ public record MessageImport(
      * An {@link ExportedPart}.
      *
      * @param dueMillis empty if the line leaves the due time as it is stored
+     * @param tenant the tenant from which it was exported
      * @param edit returns how the readable members of the line differ from the restored message
      */
     public record Stored(
@@ -40,6 +42,7 @@ public record MessageImport(
             int parts,
             ByteBuffer bytes,
             OptionalLong dueMillis,
+            TenantName tenant,
             Function<BrowsedMessage, Optional<MessageChange.Edit>> edit)
             implements Line {}
 

@@ -37,7 +37,7 @@ final class EngineLastValueQueue extends ReplacingQueue {
     @Override
     public synchronized void addTail(MessageReference ref, boolean direct) {
         ledger.arrived(ref);
-        if (!quarantine.holdIfUnreadable(ref)) {
+        if (!unreadRemovals().isDeleted(ref) && !quarantine.holdIfUnreadable(ref)) {
             super.addTail(ref, direct);
         }
     }

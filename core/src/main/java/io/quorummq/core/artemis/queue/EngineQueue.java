@@ -33,6 +33,7 @@ public abstract class EngineQueue extends QueueImpl implements BalancedQueue, De
     final DepartureHandler departures;
     final boolean isPausedByEngine;
     private final SeenMessages seen;
+    private final UnreadRemovals unreadRemovals = new UnreadRemovals(this);
     private final QueueRetries retries;
     private final ConsumerAdmission admission = new ConsumerAdmission(this);
     private volatile boolean isPausedByOperator;
@@ -84,6 +85,10 @@ public abstract class EngineQueue extends QueueImpl implements BalancedQueue, De
     @Override
     public MessageLedger ledger() {
         return ledger;
+    }
+
+    public UnreadRemovals unreadRemovals() {
+        return unreadRemovals;
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.quorummq.core.artemis.queue.trace.TraceEngine;
 import io.quorummq.core.artemis.queue.trace.TraceableQueue;
 import io.quorummq.core.artemis.security.xa.XaBranchTracker;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
+import io.quorummq.core.artemis.storage.message.FrontMark;
 import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueRecord;
@@ -243,12 +244,27 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
     @Override
     public void addTail(MessageReference ref, boolean direct) {
         ledger.arrived(ref);
+        if (belongsInFront(ref)) {
+            addInFront(ref);
+            deliverAsync();
+            return;
+        }
         // Direct delivery bypasses the message list, which is where groups are ordered.
         if (isDurable() || ref.isPaged()) {
             super.addTail(ref, direct && !groups.isOn());
         } else {
             arrivals.arrive(() -> super.addTail(ref, direct && !groups.isOn()));
         }
+    }
+
+    private static boolean belongsInFront(MessageReference ref) {
+        return !ref.isPaged() && FrontMark.isOn(ref.getMessage());
+    }
+
+    private synchronized void addInFront(MessageReference ref) {
+        ref.setSequence(-ref.getMessageID());
+        incrementMesssagesAdded();
+        super.addHead(ref, true);
     }
 
     @Override
@@ -269,7 +285,7 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
      */
     @Override
     protected boolean scheduleIfPossible(MessageReference ref) {
-        if (gate.isDeleted(ref) || gate.hideUntilCommitted(ref) || quarantine.holdIfUnreadable(ref)) {
+        if (unreadRemovals().isDeleted(ref) || gate.hideUntilCommitted(ref) || quarantine.holdIfUnreadable(ref)) {
             return true;
         }
         groups.markInFlightIfLeased(ref);
@@ -293,12 +309,17 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
         }
         leases.reloaded(ref);
         groups.markInFlightIfLeased(ref);
+        if (belongsInFront(ref)) {
+            ref.setSequence(-ref.getMessageID());
+        }
         if (gate.hide(ref, due.loadedAsOf(ref))) {
             hidden.loaded(ref);
             reloadSequence(ref);
             if (!ref.isPaged()) {
                 incrementMesssagesAdded();
             }
+        } else if (belongsInFront(ref)) {
+            addInFront(ref);
         } else {
             super.reload(ref);
         }

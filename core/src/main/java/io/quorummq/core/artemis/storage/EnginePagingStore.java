@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.storage;
 import io.quorummq.core.artemis.connection.flow.UnconfirmedProducers;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.RoutedCopy;
+import io.quorummq.core.artemis.storage.message.FrontMark;
 import io.quorummq.core.artemis.storage.paging.HeldPagedMessages;
 import io.quorummq.core.artemis.storage.paging.LazyMessageList;
 import io.quorummq.core.artemis.storage.paging.PageContent;
@@ -156,15 +157,17 @@ public class EnginePagingStore extends PagingStoreImpl implements HeldPagedMessa
             PageCounterOrder.updateCountersFirst(tx);
         }
         var isWritten = new boolean[1];
-        var credits = super.page(
-                message,
-                tx,
-                queues,
-                paged -> {
-                    isWritten[0] = true;
-                    return prepare(paged, tx, queues, decorator);
-                },
-                useFlowControl);
+        var credits = isPaging() && FrontMark.isOn(message) && !InternalQueues.DELAY.include(getAddress())
+                ? -1
+                : super.page(
+                        message,
+                        tx,
+                        queues,
+                        paged -> {
+                            isWritten[0] = true;
+                            return prepare(paged, tx, queues, decorator);
+                        },
+                        useFlowControl);
         if (credits >= 0 && !isWritten[0]) {
             var addresses = new ArrayList<>(addressesThatDropped(message));
             addresses.add(getAddress());

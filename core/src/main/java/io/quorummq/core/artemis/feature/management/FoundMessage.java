@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.queue.WaitingMessages;
 import io.quorummq.core.artemis.storage.message.DelayTicket;
 import io.quorummq.core.artemis.storage.message.MessageIds;
 import io.quorummq.core.management.MessageState;
+import java.time.InstantSource;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
@@ -36,7 +37,12 @@ record FoundMessage(MessageReference ref, MessageState state, int attempts, long
 
     /** Describes a message on a page of its queue. */
     static FoundMessage unread(MessageReference ref) {
-        return ref.getQueue() instanceof GateQueue gate ? in(gate, ref) : visible(ref);
+        if (ref.getQueue() instanceof GateQueue gate) {
+            return in(gate, ref);
+        }
+        // Artemis' scheduler follows the machine's clock.
+        var due = ref.getScheduledDeliveryTime();
+        return due > InstantSource.system().millis() ? waiting(ref, 0, due) : visible(ref);
     }
 
     /** Describes a message that no consumer of a messaging protocol holds. It may still be on its page. */
@@ -72,5 +78,11 @@ record FoundMessage(MessageReference ref, MessageState state, int attempts, long
             }
             throw e;
         }
+    }
+
+    /** Returns whether the message has a place in a group. A delayed one gets it when it is due. */
+    boolean isInGroup() {
+        var group = message().getGroupID();
+        return state != MessageState.DELAYED && group != null && !group.isEmpty();
     }
 }

@@ -9,14 +9,18 @@ import io.quorummq.core.artemis.queue.send.ApiSend;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
 import io.quorummq.core.artemis.queue.send.Send;
 import io.quorummq.core.artemis.queue.send.SendPath;
+import io.quorummq.core.artemis.storage.message.MessageAddresses;
 import io.quorummq.core.artemis.storage.message.MessageIds;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.management.MessageChange;
 import io.quorummq.core.management.MessageImport;
+import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.NewMessage;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
@@ -64,8 +68,15 @@ record ImportWriter(MessageTransferService transfers) {
             Transaction tx)
             throws Exception {
         MessageIds.removeAll(restored);
-        var address =
-                QueueAddress.ofMovedMessage(transfers.server(), restored.getAddressSimpleString(), target.getAddress());
+        var importer = transfers.policy().ownerOf(target.getAddress().toString());
+        UnaryOperator<String> names = name -> importer.equals(line.tenant()) || NameRules.isGenerated(name)
+                ? name
+                : importer.addressOf(line.tenant().nameOf(name));
+        var topic = Optional.ofNullable(restored.getAddress())
+                .map(names)
+                .map(SimpleString::of)
+                .orElse(null);
+        var address = QueueAddress.ofMovedMessage(transfers.server(), topic, target.getAddress());
         var storedDue = MessageMapper.dueMillis(restored);
         var due = line.dueMillis().orElse(storedDue);
         Optional<MessageChange.Edit> edit;
@@ -82,6 +93,9 @@ record ImportWriter(MessageTransferService transfers) {
         } catch (RuntimeException e) {
             UnstoredMessages.deleteBody(restored);
             throw e;
+        }
+        if (!importer.equals(line.tenant())) {
+            MessageAddresses.rename(restored, names);
         }
         var message = transfers.edited(restored, edit.orElse(null), operator.account(), MoveTarget.of(target));
         if (due != storedDue && Math.max(due, storedDue) > transfers.clock().millis()) {

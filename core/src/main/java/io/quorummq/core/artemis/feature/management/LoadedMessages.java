@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.extension.UnacknowledgedMessages;
 import io.quorummq.core.artemis.limit.TransactionLimiter;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.WaitingMessages;
+import io.quorummq.core.artemis.queue.delay.BucketQueue;
 import io.quorummq.core.management.MessageState;
 import io.quorummq.core.thread.FutureExecutor;
 import java.util.HashMap;
@@ -84,6 +85,23 @@ record LoadedMessages(Queue queue) {
         return all;
     }
 
+    /** Returns whether no other message of its group precedes this one. That is unknown for one that the queue has not read. */
+    boolean isFirstOfGroup(FoundMessage found, TransactionLimiter transactions) {
+        if (found.ref().getQueue() instanceof BucketQueue) {
+            return true; // Its group has gone on without it.
+        }
+        var all = all(transactions);
+        var own = all.get(found.ref().getMessageID());
+        var group = found.message().getGroupID();
+        return own != null
+                && queue instanceof GateQueue
+                && all.values().stream()
+                        .filter(other -> other.state() != MessageState.DELAYED
+                                && other.ref().getSequence() < own.ref().getSequence())
+                        .noneMatch(other -> other.testUnlessConsumed(
+                                earlier -> group.equals(earlier.message().getGroupID())));
+    }
+
     /** Removes messages from memory and returns them, except for those that have changed their state since they were found. */
     List<FoundMessage> take(List<FoundMessage> seen) throws Exception {
         var taken = new HashSet<Long>();
@@ -99,8 +117,12 @@ record LoadedMessages(Queue queue) {
             }
         }
         if (queue instanceof GateQueue gate && !visible.isEmpty()) {
-            gate.take(ref -> visible.contains(ref.getMessageID()), visible.size(), false)
-                    .forEach(ref -> taken.add(ref.getMessageID()));
+            synchronized (gate) {
+                for (var ref : gate.take(waiting -> visible.contains(waiting.getMessageID()), visible.size(), false)) {
+                    gate.groups().markInFlight(ref); // The move may fail, or put a copy in its place.
+                    taken.add(ref.getMessageID());
+                }
+            }
         }
         return seen.stream()
                 .filter(found -> taken.contains(found.ref().getMessageID()))

@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.extension.TransactionProperty;
 import io.quorummq.core.artemis.message.MessageEncoding;
 import io.quorummq.core.artemis.message.convert.MessageCopier;
+import io.quorummq.core.artemis.queue.EngineQueue;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.plugin.ArtemisPluginRejection;
@@ -31,6 +32,7 @@ import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.DelayTicket;
+import io.quorummq.core.artemis.storage.message.FrontMark;
 import io.quorummq.core.artemis.storage.message.MessageEditor;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.management.MessageChange;
@@ -151,10 +153,10 @@ record MessageTransferService(
                 copy(transfer, messages, tx);
             } catch (Exception e) {
                 tx.rollback();
-                if (areUnread) {
-                    ids.forEach(((GateQueue) source).table()::unclaim);
-                } else {
+                if (!areUnread) {
                     source.addSorted(refs, false);
+                } else if (source instanceof GateQueue gate) {
+                    ids.forEach(gate.table()::unclaim);
                 }
                 throw e;
             }
@@ -171,7 +173,7 @@ record MessageTransferService(
                 TraceableQueue.removeFrom(source, tx, ref, AckReason.KILLED, false, traced);
             }
             if (areUnread) {
-                ((GateQueue) source).gate().takeUnread(tx, ids);
+                ((EngineQueue) source).unreadRemovals().add(tx, ids);
             }
             tx.commit();
             return operation.whenDurable(refs.size());
@@ -205,6 +207,8 @@ record MessageTransferService(
             // A dead letter that is edited in its place remains one.
             if (!transfer.source().equals(queue) || transfer.request().kind() == MessageMove.Kind.REDRIVE) {
                 DeadLetterHistory.clearDeadLetterMarkers(found.message(), copy);
+            } else if (found.isInGroup()) {
+                FrontMark.set(copy);
             }
             if (queue != null) {
                 route(copy, address, queue, tx, MessageEncoding::updateAfterMove);

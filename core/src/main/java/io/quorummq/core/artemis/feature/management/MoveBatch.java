@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.server.MessageReference;
 
 /**
@@ -28,6 +29,7 @@ final class MoveBatch {
     private final OperatorAccess operator;
     private final RemoteQueues remote;
     private final long messagesMax;
+    private final Predicate<FoundMessage> keepsPlace;
     private final List<FoundMessage> messages = new ArrayList<>();
     private final Map<Long, MoveTarget> targets = new HashMap<>();
 
@@ -38,7 +40,14 @@ final class MoveBatch {
     private long skipped;
     private String problem = "";
 
-    MoveBatch(MessageMove.Request request, OperatorAccess operator, RemoteQueues remote, long messagesMax) {
+    /** The predicate says whether the edited copy of a message can take its place in its group. */
+    MoveBatch(
+            MessageMove.Request request,
+            OperatorAccess operator,
+            RemoteQueues remote,
+            long messagesMax,
+            Predicate<FoundMessage> keepsPlace) {
+        this.keepsPlace = keepsPlace;
         this.request = request;
         this.operator = operator;
         this.remote = remote;
@@ -64,7 +73,10 @@ final class MoveBatch {
         var ref = found.ref();
         var refusal = switch (request.kind()) {
             case DISCARD, RESCHEDULE -> "";
-            case MOVE -> assignTarget(ref, request.target());
+            case MOVE ->
+                keepsPlace.test(found)
+                        ? assignTarget(ref, request.target())
+                        : "the message would lose its place in its group; in the same queue, only the first message of a group can be edited, by its ID";
             case REDRIVE ->
                 MessageMapper.deadLetter(ref.getMessage())
                         .map(cause -> assignTarget(ref, cause.sourceQueue()))
@@ -105,7 +117,7 @@ final class MoveBatch {
             check.run();
             return "";
         } catch (CmqException refusal) {
-            return refusal.message();
+            return refusal.details().text();
         }
     }
 

@@ -319,15 +319,6 @@ final class RunningMove {
         var batch = newBatch();
         var rest = page.listIterator();
         var isInBucket = page.getFirst().ref().getQueue() instanceof BucketQueue;
-        if (!isInBucket && !(source instanceof GateQueue)) {
-            // Such a queue decides only when it reads a message whether that has been replaced.
-            skippedOnPages +=
-                    page.stream().filter(found -> pages.isUnread(found.ref())).count();
-            problem =
-                    "this kind of queue gives up a paged message only after it has read it; consume or move the earlier ones first";
-            page = List.of();
-            return CompletableFuture.completedFuture(0);
-        }
         while (batch.hasRoom() && rest.hasNext()) {
             var found = rest.next();
             if (isInBucket) {
@@ -340,9 +331,10 @@ final class RunningMove {
         skippedOnPages += noted(batch).skipped();
         var transfer = transferOf(batch);
         if (!isInBucket) {
-            var table = ((GateQueue) source).table();
+
             var claimed = batch.messages().stream()
-                    .filter(found -> table.claimUnreadMessage(found.ref().getMessageID()))
+                    .filter(found -> !(source instanceof GateQueue gate)
+                            || gate.table().claimUnreadMessage(found.ref().getMessageID()))
                     .toList();
             return counted(claimed, transfers.move(transfer, claimed, true));
         }
@@ -363,7 +355,16 @@ final class RunningMove {
 
     private MoveBatch newBatch() {
         var atOnce = Math.clamp(request.perSecond() / BATCHES_PER_SECOND, 1, BATCH_MAX);
-        return new MoveBatch(request, operator, remote, Math.min(atOnce, request.messagesMax() - moved));
+        return new MoveBatch(
+                request, operator, remote, Math.min(atOnce, request.messagesMax() - moved), this::keepsPlace);
+    }
+
+    /** The copy that keeps its place stays in memory, so their number must be small. */
+    private boolean keepsPlace(FoundMessage found) {
+        return request.change() == null
+                || !found.isInGroup()
+                || operator.findNamed(request.target()).filter(source::equals).isEmpty()
+                || (!request.selection().ids().isEmpty() && memory.isFirstOfGroup(found, context.transactions()));
     }
 
     private MoveBatch noted(MoveBatch batch) {

@@ -6,17 +6,10 @@ import io.quorummq.core.thread.DeadlineTimer;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.transaction.Transaction;
-import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Hides the messages of one queue until they become visible according to the cluster clock. Leases, delivery delays and
@@ -37,9 +30,6 @@ public final class VisibilityGate {
     private final QueuePositionJournal positions;
     private final InstantSource clock;
     private final DeadlineTimer alarm;
-
-    /** The ids of paged messages that are being acknowledged before the queue has read them. Null until first used. */
-    private volatile @Nullable Set<Long> takenUnread;
 
     /**
      * Creates the gate of a queue.
@@ -75,43 +65,6 @@ public final class VisibilityGate {
     /** Returns the cluster time in milliseconds. */
     public long now() {
         return clock.millis();
-    }
-
-    /**
-     * Returns whether a paged message that is being read was already consumed, either because its page has been deleted
-     * or because it was acknowledged directly on its page.
-     */
-    public boolean isDeleted(MessageReference ref) {
-        return ref instanceof PagedReference paged
-                && queue.getPagingStore() instanceof EnginePagingStore pages
-                && (pages.isDeleted(paged) || wasTakenUnread(paged));
-    }
-
-    /**
-     * Returns whether the message was acknowledged directly on its page. The queue's page reader defers messages that
-     * it encounters before their commit, and later returns them without checking the page again.
-     */
-    private boolean wasTakenUnread(PagedReference ref) {
-        var taken = takenUnread;
-        return taken != null
-                && (taken.contains(ref.getMessageID())
-                        || queue.getPageSubscription().isAcked(ref.getPagedMessage()));
-    }
-
-    /**
-     * Records that the transaction has acknowledged these messages directly on their pages. Must be called on the
-     * thread that reads the pages.
-     */
-    public void takeUnread(Transaction tx, List<Long> ids) {
-        Set<Long> taken = Objects.requireNonNullElseGet(takenUnread, ConcurrentHashMap::newKeySet);
-        taken.addAll(ids);
-        takenUnread = taken;
-        tx.addOperation(new TransactionOperationAbstract() {
-            @Override
-            public void afterCommit(Transaction committed) {
-                ids.forEach(taken::remove);
-            }
-        });
     }
 
     /**

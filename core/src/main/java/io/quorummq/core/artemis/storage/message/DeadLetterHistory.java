@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -133,6 +134,25 @@ public final class DeadLetterHistory {
     /** Writes the original's history, plus one more event, to the copy. */
     public static void add(Message original, Message copy, DeadLetterEvent event) {
         write(copy, Stream.concat(of(original).stream(), Stream.of(event)).toList());
+    }
+
+    /** Changes the names of the queues in the history and the markers. */
+    static void rename(Message message, UnaryOperator<String> names) {
+        var events = recorded(message);
+        events.replaceAll(event -> new DeadLetterEvent(
+                event.time(),
+                new DeadLetter(
+                        names.apply(event.cause().sourceQueue()), event.cause().reason()),
+                event.attempts()));
+        if (!events.isEmpty()) {
+            write(message, events);
+        }
+        for (var mark : List.of(Message.HDR_ORIGINAL_QUEUE, Message.HDR_ORIGINAL_ADDRESS)) {
+            var name = message.getBrokerProperty(mark);
+            if (name != null) {
+                message.setBrokerProperty(mark, SimpleString.of(names.apply(name.toString())));
+            }
+        }
     }
 
     /** Removes the dead-letter markers from a copy while keeping its history. */

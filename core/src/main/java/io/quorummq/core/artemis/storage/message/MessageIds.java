@@ -44,6 +44,9 @@ public final class MessageIds {
         if (bytes(message, ORIGIN).length > 0) {
             message.removeExtraBytesProperty(ORIGIN);
         }
+        if (bytes(message, FrontMark.PROPERTY).length > 0) {
+            message.removeExtraBytesProperty(FrontMark.PROPERTY);
+        }
     }
 
     /** Returns the user who has sent a delayed message, or an empty string. */
@@ -55,7 +58,7 @@ public final class MessageIds {
         message.putExtraBytesProperty(SENDER, user.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static byte[] bytes(Message message, SimpleString property) {
+    static byte[] bytes(Message message, SimpleString property) {
         try {
             return Objects.requireNonNullElse(message.getExtraBytesProperty(property), NONE);
         } catch (ActiveMQPropertyConversionException notOurs) {
@@ -65,7 +68,8 @@ public final class MessageIds {
 
     /** Removes the numbers and the sender, which mean nothing in another cluster. */
     public static void removeAll(Message message) {
-        Stream.of(ORIGIN, SENDER, MessageMapper.MESSAGE_ID).forEach(message::removeExtraBytesProperty);
+        Stream.of(ORIGIN, SENDER, FrontMark.PROPERTY, MessageMapper.MESSAGE_ID)
+                .forEach(message::removeExtraBytesProperty);
         DelayTicket.detachFrom(message);
     }
 }

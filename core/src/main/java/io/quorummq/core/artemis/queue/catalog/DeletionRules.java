@@ -75,7 +75,9 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
     /** Deletes a queue for an API caller, unless {@link #requireUnused} objects. A topic outlives its last queue. */
     public void deleteUnused(Queue queue) throws Exception {
         requireUnused(queue);
-        server.destroyQueue(queue.getName(), null, false, true, queue.getRoutingType() == RoutingType.ANYCAST);
+        var address = server.getAddressInfo(queue.getAddress());
+        var isTopic = address != null && address.getRoutingTypes().contains(RoutingType.MULTICAST);
+        server.destroyQueue(queue.getName(), null, false, true, !isTopic);
     }
 
     /** Rejects an attempt to delete an anycast queue as if it were a subscription with the same name. */

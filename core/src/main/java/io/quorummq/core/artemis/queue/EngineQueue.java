@@ -37,6 +37,8 @@ public abstract class EngineQueue extends QueueImpl implements BalancedQueue, De
     private final QueueRetries retries;
     private final ConsumerAdmission admission = new ConsumerAdmission(this);
     private volatile boolean isPausedByOperator;
+
+    volatile @Nullable FirstMessage knownFirst;
     private volatile boolean closed;
 
     EngineQueue(

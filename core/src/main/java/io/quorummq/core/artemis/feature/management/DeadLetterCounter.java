@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
+import io.quorummq.core.artemis.queue.FirstMessage;
 import io.quorummq.core.artemis.queue.GateQueueRegistry;
-import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.management.MessageSelection;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroup;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class DeadLetterCounter {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterCounter.class);
 
-    /** How long a request waits for counting. Most queues are counted within this time, so their result is exact. */
+    /** How long after its start requests wait for a count. Most queues are counted by then, so their result is exact. */
     private static final long WAIT_MILLIS = 300;
 
     /**
@@ -44,6 +44,7 @@ final class DeadLetterCounter {
     private final LongSupplier nanoTime;
     private final Map<Long, CachedCount> counted = new ConcurrentHashMap<>();
     private CompletableFuture<Boolean> counting = CompletableFuture.completedFuture(true);
+    private CompletableFuture<Boolean> awaited = counting;
 
     private record CachedCount(DeadLetterSummary count, long restsUntil) {}
 
@@ -59,10 +60,7 @@ final class DeadLetterCounter {
         var holders = queues.filter(queue -> queue.getMessageCount() > 0
                         && (addresses.contains(queue.getAddress()) || beginsWithDeadLetter(queue)))
                 .toList();
-        return count(holders)
-                .copy()
-                .completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                .thenApplyAsync(isDone -> latestGroups(holders), server.getThreadPool());
+        return count(holders).thenApplyAsync(isDone -> latestGroups(holders), server.getThreadPool());
     }
 
     private Set<SimpleString> deadLetterAddresses() {
@@ -76,8 +74,7 @@ final class DeadLetterCounter {
     }
 
     private static boolean beginsWithDeadLetter(Queue queue) {
-        var first = queue.peekFirstMessage();
-        return first != null && MessageMapper.deadLetter(first.getMessage()).isPresent();
+        return FirstMessage.of(queue).filter(FirstMessage::isDeadLetter).isPresent();
     }
 
     private synchronized CompletableFuture<Boolean> count(List<Queue> holders) {
@@ -88,8 +85,9 @@ final class DeadLetterCounter {
             for (var queue : due) {
                 counting = counting.thenCompose(before -> count(queue));
             }
+            awaited = counting.copy().completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
-        return counting;
+        return awaited;
     }
 
     private CompletableFuture<Boolean> count(Queue queue) {

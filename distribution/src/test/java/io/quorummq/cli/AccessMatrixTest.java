@@ -302,8 +302,7 @@ final class AccessMatrixTest {
                 }
                 if (Console.callNames().contains(row.call())) {
                     var response = console.call(row.call(), row.parameters(user));
-                    var isDenied = Set.of(401, 403).contains(response.statusCode())
-                            || response.body().contains("(" + NO_PERMISSION + ")");
+                    var isDenied = Set.of(401, 403).contains(response.statusCode());
                     compare(user, has, row, new Outcome("console", isDenied, response.body()));
                 }
             }

@@ -116,6 +116,15 @@ final class ShardedOperationsIT {
     }
 
     @Test
+    void consoleNamesTheParameterInAnErrorOfAnotherNode() throws Exception {
+        var console =
+                ConsoleClient.of("127.0.0.1:" + cluster.port("n1", Port.ADMIN)).loggedIn(GLOBEX);
+
+        assertThat(console.json("CreateQueue queueName=never visibilityTimeout=0"))
+                .containsAllEntriesOf(Map.of("status", 400, "parameter", "visibilityTimeout", "min", 1, "max", 43_200));
+    }
+
+    @Test
     void backupIsRestoredWithAllShardsOrNotAtAll(@TempDir Path directory) throws Exception {
         var backup = directory.resolve("backup");
         assertThat(cluster.command("backup", backup.toString())).contains("Backed up all 3 shards");

@@ -5,11 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.json.Json;
+import io.quorummq.rest.json.JsonValues;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -48,6 +51,34 @@ public record ConsoleClient(HttpClient http, String origin, String cookie) {
 
     public HttpResponse<String> call(String call, Map<String, String> parameters) throws Exception {
         return send(post(call, parameters).header("Origin", origin));
+    }
+
+    /** Makes a call whose name and parameters are separated by spaces, and returns the members of its response or problem. */
+    public Map<String, Object> json(String line) throws Exception {
+        var words = List.of(line.split(" "));
+        var parameters = words.stream()
+                .skip(1)
+                .map(word -> word.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        return json(words.getFirst(), parameters);
+    }
+
+    Map<String, Object> json(String call, Map<String, String> parameters) throws Exception {
+        var response = call(call, parameters);
+        var members = Json.parse(response.body().getBytes(UTF_8));
+        assertThat(members.getOrDefault("status", 200)).as(response.body()).isEqualTo(response.statusCode());
+        return members;
+    }
+
+    /** Works like {@link #json(String)} for a call that must succeed. */
+    Map<String, Object> ok(String line) throws Exception {
+        var members = json(line);
+        assertThat(members).doesNotContainKey("status");
+        return members;
+    }
+
+    List<Map<String, Object>> rows(String line, String list) throws Exception {
+        return JsonValues.objects(ok(line), list);
     }
 
     /** Builds a POST request without an Origin header. */

@@ -251,6 +251,7 @@ final class ActionMatrix {
             rejected("message delete DLQ 1"),
             rejected("message cancel DLQ 1"),
             rejected("message reschedule DLQ 1 --delay 0"),
+            rejected("ReadMessageBody queueName=DLQ msgId=1"),
             rejected("CancelMessage queueName=DLQ msgId=1"),
             rejected("RescheduleMessage queueName=DLQ msgId=1 delaySeconds=0"),
             done("queue export ExpiryQueue DIRECTORY.jsonl"),

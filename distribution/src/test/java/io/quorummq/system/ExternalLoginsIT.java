@@ -179,7 +179,7 @@ final class ExternalLoginsIT {
         var node = follower();
         assertThat(rest(node, reader, "POST", "/queues/orders/messages").statusCode())
                 .isEqualTo(403);
-        assertThat(putMessage(console(node, reader), "orders")).contains("(10461)");
+        assertThat(putMessage(console(node, reader), "orders")).contains("permission-denied");
         for (var protocol : Protocol.values()) {
             try (var connection = protocol.connect(node, reader)) {
                 assertThatThrownBy(() -> send(connection, "orders")).isInstanceOf(JMSSecurityException.class);

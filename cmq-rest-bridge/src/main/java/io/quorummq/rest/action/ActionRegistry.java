@@ -31,6 +31,7 @@ import io.quorummq.rest.action.management.MoveMessages;
 import io.quorummq.rest.action.management.PauseQueue;
 import io.quorummq.rest.action.management.PurgeQueue;
 import io.quorummq.rest.action.management.PutMessage;
+import io.quorummq.rest.action.management.ReadMessageBody;
 import io.quorummq.rest.action.management.RemoveQueue;
 import io.quorummq.rest.action.management.RescheduleMessage;
 import io.quorummq.rest.action.management.ResumeQueue;
@@ -111,6 +112,7 @@ public final class ActionRegistry {
             new DescribeConnections(),
             new DescribeDeadLetters(),
             new BrowseMessages(),
+            new ReadMessageBody(),
             new MoveMessages(),
             new DiscardMessages(),
             new ExportMessages(),

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * Translates the errors of the CMQ actions to problems. The explanation that follows CMQ's text is kept, with the
  * parameter names of the REST API.
  */
-final class ActionErrors {
+public final class ActionErrors {
 
     private static final String UNKNOWN_OUTCOME = " The request may or may not have taken effect.";
 
@@ -58,6 +58,19 @@ final class ActionErrors {
         var detail = explanation.isEmpty() ? summary : summary + " (" + explanation + ")";
         var isUnknown = type == ProblemType.INTERNAL_ERROR || type == ProblemType.OUTCOME_UNKNOWN;
         return type.because(isUnknown ? detail + "." + UNKNOWN_OUTCOME : detail);
+    }
+
+    /** Works like {@link #toProblem} for an action that may concern a tenant or a move. */
+    public static Problem toSpecificProblem(Reply reply, Map<String, String> names) {
+        var problem = toProblem(reply, names);
+        var type = switch (reply.details().kind()) {
+            case TENANT_NOT_FOUND -> ProblemType.TENANT_NOT_FOUND;
+            case TENANT_EXISTS -> ProblemType.ALREADY_EXISTS;
+            case TENANT_IN_USE -> ProblemType.CONFLICT;
+            case MOVE_NOT_FOUND -> ProblemType.NOT_FOUND;
+            default -> problem.type();
+        };
+        return type.because(problem.detail());
     }
 
     private static String ruleOf(ErrorDetails details, Map<String, String> names) {

@@ -8,12 +8,33 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of the REST API that the cluster performs instead of a broker. No method blocks, and a stage fails with an
- * error of {@link Failure}. The parameter {@code by} names the caller in the audit log.
+ * The operations of the REST API that the cluster performs instead of a broker. No method blocks, and a stage fails with a
+ * {@link Problem}. The parameter {@code by} names the caller in the audit log.
  */
 public interface Administration {
 
     CompletionStage<List<Credential>> users();
+
+    /** Returns a user, or fails if it does not exist. */
+    default CompletionStage<Credential> user(String name) {
+        return users().thenApply(all -> all.stream()
+                .filter(user -> user.secretId().equals(name))
+                .findAny()
+                .orElseThrow(() -> ProblemType.USER_NOT_FOUND
+                        .because("The user does not exist (user=" + Problem.shown(name) + ")")
+                        .about("user")));
+    }
+
+    /** Fails if a user has this name. */
+    default CompletionStage<Void> requireUnused(String name) {
+        return users().thenAccept(all -> {
+            if (all.stream().anyMatch(user -> user.secretId().equals(name))) {
+                throw ProblemType.ALREADY_EXISTS
+                        .because("The name is already in use (user=" + name + ")")
+                        .about("user");
+            }
+        });
+    }
 
     /** Returns whether there are {@code <security-settings>}, without which only built-in roles have an effect. */
     boolean enforcesRoles();
@@ -49,6 +70,7 @@ public interface Administration {
      *
      * @param overlaps whether the previous key stays valid beside the new one
      * @param near empty for the home shard of the user's tenant
+     * @param ifRevision the {@linkplain Credential#revision revision} that the user must still have
      */
     record UserChange(
             @Nullable List<String> roles,
@@ -56,29 +78,6 @@ public interface Administration {
             @Nullable String newKey,
             boolean overlaps,
             @Nullable String near,
-            boolean isConfirmed) {}
-
-    /** Creates the errors that say why the cluster has not confirmed an operation. */
-    final class Failure {
-
-        private Failure() {}
-
-        public static RuntimeException invalid(String reason) {
-            return ProblemType.INVALID_REQUEST.because(reason);
-        }
-
-        public static RuntimeException rejected(String reason) {
-            return ProblemType.CONFLICT.because(reason);
-        }
-
-        /** The operation had no effect, and may succeed later. */
-        public static RuntimeException unavailable(String reason) {
-            return ProblemType.UNAVAILABLE.because(reason);
-        }
-
-        public static RuntimeException outcomeUnknown() {
-            return ProblemType.OUTCOME_UNKNOWN.because(
-                    "The leader did not respond. The request may or may not have taken effect.");
-        }
-    }
+            boolean isConfirmed,
+            @Nullable String ifRevision) {}
 }

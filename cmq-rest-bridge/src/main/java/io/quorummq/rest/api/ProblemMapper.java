@@ -40,7 +40,7 @@ final class ProblemMapper implements ExceptionMapper<Throwable> {
             problem = ProblemType.METHOD_NOT_ALLOWED.because("This path supports only " + allowedMethods(failure));
         } else {
             LOG.error("Request {} to the REST API failed", id, failure);
-            problem = internalError();
+            problem = Problem.internalError();
         }
         requests.countRejection(problem.type().countedAs());
         var response = problem.toResponse(id);
@@ -48,11 +48,6 @@ final class ProblemMapper implements ExceptionMapper<Throwable> {
             response.getHeaders().putSingle("Allow", allowedMethods(failure));
         }
         return response;
-    }
-
-    static Problem internalError() {
-        return ProblemType.INTERNAL_ERROR.because(
-                "The node failed to process the request. The request may or may not have taken effect.");
     }
 
     private static String allowedMethods(Throwable failure) {

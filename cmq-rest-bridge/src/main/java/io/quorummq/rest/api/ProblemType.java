@@ -6,7 +6,7 @@ import io.quorummq.rest.transport.LoginThrottle;
 import java.util.Locale;
 
 /** The kinds of errors that the REST API reports. The names are part of the API. */
-enum ProblemType {
+public enum ProblemType {
     INVALID_REQUEST(400, "Invalid request"),
     UNAUTHENTICATED(401, "Authentication required"),
     INVALID_TOKEN(401, "Invalid token"),
@@ -81,7 +81,7 @@ enum ProblemType {
         return "urn:quorummq:problem:" + name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    Problem because(String detail) {
+    public Problem because(String detail) {
         return new Problem(this, detail);
     }
 }

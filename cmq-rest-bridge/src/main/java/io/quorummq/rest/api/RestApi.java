@@ -220,7 +220,7 @@ public final class RestApi {
             case HttpStatus.URI_TOO_LONG_414 -> ProblemType.URI_TOO_LONG.because("The request line is too long");
             case HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431 ->
                 ProblemType.HEADERS_TOO_LARGE.because("The request line and headers exceed max-header-bytes");
-            case HttpStatus.INTERNAL_SERVER_ERROR_500 -> ProblemMapper.internalError();
+            case HttpStatus.INTERNAL_SERVER_ERROR_500 -> Problem.internalError();
             default -> ProblemType.INVALID_REQUEST.because("The request is not valid HTTP/1.1");
         };
         reject(problem, response, callback);

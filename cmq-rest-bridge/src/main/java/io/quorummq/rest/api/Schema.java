@@ -86,4 +86,19 @@ record Schema(List<Field> fields) {
                 .findFirst()
                 .orElse(actionValue);
     }
+
+    /** Returns the same fields, of which all but one may be absent. */
+    Schema requiringOnly(String name) {
+        return new Schema(fields.stream()
+                .map(field -> field.name().equals(name) || field.presence() != Field.Presence.REQUIRED
+                        ? field
+                        : new Field(
+                                field.name(),
+                                field.actionName(),
+                                field.type(),
+                                Field.Presence.OPTIONAL,
+                                field.members(),
+                                field.choices()))
+                .toList());
+    }
 }

@@ -39,7 +39,10 @@ public final class TenantResource {
                     integer("messages").required(),
                     integer("leasedMessages").as("leased").required(),
                     integer("delayedMessages").as("delayed").required());
-    static final Schema TENANT_PAGE = Schema.of(objects("tenants", TENANT).required(), Paging.NEXT_CURSOR);
+    /** A caller that sees only a part of the tenant gets just its name. */
+    static final Schema SHOWN_TENANT = TENANT.requiringOnly("name");
+
+    static final Schema TENANT_PAGE = Schema.of(objects("tenants", SHOWN_TENANT).required(), Paging.NEXT_CURSOR);
 
     @GET
     @Path("tenants")
@@ -89,10 +92,12 @@ public final class TenantResource {
         call.parameters().put("limit", "1000");
         return call.perform(
                 "DescribeTenants",
-                reply -> response.apply(
-                        JsonValues.objects(reply, "tenantList").stream().map(tenant -> {
+                reply -> response.apply(JsonValues.objects(reply, "tenantList").stream()
+                        .map(tenant -> {
                             var members = new HashMap<>(tenant);
-                            members.putIfAbsent("spread", 0);
+                            if (members.containsKey("messages")) {
+                                members.putIfAbsent("spread", 0);
+                            }
                             return TENANT.select(members);
                         })));
     }
@@ -102,14 +107,8 @@ public final class TenantResource {
             if (reply.outcome() == CmqError.SUCCESS) {
                 return Response.status(status).build();
             }
-            var problem = call.problemOf(reply);
-            var type = switch (reply.details().kind()) {
-                case TENANT_NOT_FOUND -> ProblemType.TENANT_NOT_FOUND;
-                case TENANT_EXISTS -> ProblemType.ALREADY_EXISTS;
-                case TENANT_IN_USE -> ProblemType.CONFLICT;
-                default -> problem.type();
-            };
-            return call.respond(type.because(problem.detail()));
+            return call.respond(
+                    ActionErrors.toSpecificProblem(reply, call.parameters().restNames()));
         });
     }
 

@@ -25,7 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.http.HttpStatus;
@@ -86,12 +85,9 @@ public final class UserResource {
             if (given.isEmpty()) {
                 created.put(KEY.name(), key);
             }
-            return find(call, access.cluster())
-                    .thenCompose(present -> {
-                        if (present.isPresent()) {
-                            throw ProblemType.ALREADY_EXISTS.because(
-                                    "The name is already in use (user=" + user.secretId() + ")");
-                        }
+            return access.cluster()
+                    .requireUnused(user.secretId())
+                    .thenCompose(unused -> {
                         if (roles == null) {
                             throw CredentialException.noGrant(user.secretId());
                         }
@@ -169,7 +165,8 @@ public final class UserResource {
                 key.orElse(null),
                 overlaps,
                 user.near().orElse("").equals(near) ? null : near,
-                Boolean.TRUE.equals(call.members().get("confirm")));
+                Boolean.TRUE.equals(call.members().get("confirm")),
+                null);
     }
 
     private static boolean hasKey(Credential user, String key) {
@@ -197,16 +194,7 @@ public final class UserResource {
     }
 
     private static CompletionStage<Credential> existing(RestCall call, Administration cluster) {
-        return find(call, cluster)
-                .thenApply(user -> user.orElseThrow(() -> ProblemType.USER_NOT_FOUND.because(
-                        "The user does not exist (user=" + Problem.shown(call.required("user")) + ")")));
-    }
-
-    private static CompletionStage<Optional<Credential>> find(RestCall call, Administration cluster) {
-        return cluster.users()
-                .thenApply(all -> all.stream()
-                        .filter(user -> user.secretId().equals(call.required("user")))
-                        .findAny());
+        return cluster.user(call.required("user"));
     }
 
     private static Map<String, Object> describe(Credential user) {

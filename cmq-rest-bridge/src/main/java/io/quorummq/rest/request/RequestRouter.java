@@ -193,10 +193,14 @@ public final class RequestRouter implements AutoCloseable {
     /** Handles a request and returns the response in decoded form, regardless of which node produced it. */
     public CompletableFuture<Reply> handleDecoded(
             long id, ClientConnection connection, Supplier<AuthenticatedRequest> check) {
-        return handle(id, connection, check)
-                .thenApply(answer -> answer instanceof ApiResponse.Local own
-                        ? own.reply()
-                        : peerAnswers.read(((ApiResponse.Forwarded) answer).written()));
+        return handle(id, connection, check).thenApply(this::decode);
+    }
+
+    /** Returns the reply in a response, whichever node has executed the request. */
+    public Reply decode(ApiResponse answer) {
+        return answer instanceof ApiResponse.Local own
+                ? own.reply()
+                : peerAnswers.read(((ApiResponse.Forwarded) answer).written());
     }
 
     /** Counts a request that a protocol has rejected itself, without passing it to {@link #handle}. */

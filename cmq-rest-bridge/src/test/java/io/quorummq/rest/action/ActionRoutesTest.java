@@ -56,6 +56,7 @@ final class ActionRoutesTest {
             holder of queue q: BrowseMessages DescribeConsumers DescribeQueues DiscardMessages MoveMessages PurgeQueue
             holder of queue q: PutMessage RemoveQueue CloseConsumer PauseQueue ResumeQueue SetAckTimeout
             holder of queue q: ListQuarantined ExportQuarantined RetryQuarantined DiscardQuarantined
+            holder of queue q: ReadMessageBody
             holder of connection c: CloseConnection
             holder of queue q: DescribeHistory TailQueue CancelMessage RescheduleMessage ExportMessages ImportMessages
             home: DescribeAddressSettings DescribeDefaults

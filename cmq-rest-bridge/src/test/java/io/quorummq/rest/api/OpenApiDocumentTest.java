@@ -64,7 +64,7 @@ final class OpenApiDocumentTest {
             Map.entry("QuarantinePage", QuarantineResource.PAGE),
             Map.entry("QuarantineChunk", QuarantineResource.CHUNK),
             Map.entry("QuarantineOutcome", QuarantineResource.OUTCOME),
-            Map.entry("Tenant", TenantResource.TENANT),
+            Map.entry("Tenant", TenantResource.SHOWN_TENANT),
             Map.entry("TenantPage", TenantResource.TENANT_PAGE),
             Map.entry("User", UserResource.USER),
             Map.entry("UserPage", UserResource.USER_PAGE),

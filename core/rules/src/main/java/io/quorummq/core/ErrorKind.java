@@ -12,6 +12,10 @@ public enum ErrorKind {
     OTHER,
     /** The request had no effect, and may succeed if it is repeated later. */
     UNAVAILABLE,
+    /** A role cannot be given to a user. */
+    INVALID_ROLE,
+    /** The user no longer has the revision that the change expects. */
+    USER_CHANGED,
     /** The leader was lost while it had the request, so the outcome is unknown. */
     LEADER_LOST,
     DISK_FULL,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin;
 
-import io.quorummq.admin.console.ConsoleException;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.rest.api.Problem;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.container.ContainerRequestContext;
@@ -92,7 +92,7 @@ public final class AdminResource {
     }
 
     private static Response rejectLogin(Throwable failure) {
-        if (!(FutureFailure.cause(failure) instanceof ConsoleException rejection)) {
+        if (!(FutureFailure.cause(failure) instanceof Problem rejection)) {
             throw new CompletionException(FutureFailure.cause(failure));
         }
         return Response.fromResponse(

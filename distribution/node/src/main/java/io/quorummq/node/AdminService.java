@@ -11,12 +11,14 @@ import io.quorummq.admin.console.Console;
 import io.quorummq.admin.console.ConsoleActionHandler;
 import io.quorummq.admin.console.ConsoleAuthenticator;
 import io.quorummq.admin.console.ConsoleClusterHandler;
+import io.quorummq.admin.console.ConsoleUserHandler;
 import io.quorummq.admin.console.ReplicatedSessionStore;
 import io.quorummq.config.Port;
 import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.control.shard.Shard;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.security.RoleGrants;
 import io.quorummq.core.thread.CauseChain;
 import io.quorummq.rest.request.RequestRouter;
 import java.net.BindException;
@@ -42,8 +44,14 @@ final class AdminService implements NodeService {
         var logins = new ConsoleAuthenticator(
                 metadata.credentials(), sessions, settings.session(), node.wall(), node.random());
         var cluster = new ConsoleClusterHandler(
-                first.commands()::execute, tenant -> metadata.layout().current().shardOf(tenant), node.random());
-        console = new Console(first.id().groupId(), logins, new ConsoleActionHandler(requests), cluster);
+                first.commands()::execute, tenant -> metadata.layout().current().shardOf(tenant));
+        var users = new ConsoleUserHandler(
+                new RestAdministration(
+                        node.cluster().self(), first.commands()::execute, metadata.applied()::hasPermissions),
+                logins,
+                () -> new RoleGrants(metadata.applied().effective().artemis()),
+                node.random());
+        console = new Console(first.id().groupId(), logins, new ConsoleActionHandler(requests), cluster, users);
         server = new AdminServer(
                 settings,
                 health,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import io.quorummq.admin.console.ClusterProblems;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.ConfigApplyRequest;
 import io.quorummq.control.protocol.AdminRequests.ConfigDiffRequest;
@@ -9,26 +10,19 @@ import io.quorummq.control.protocol.AdminRequests.RevisionRequest;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterOverview;
 import io.quorummq.control.protocol.ClusterRequest;
-import io.quorummq.control.protocol.CommandType;
 import io.quorummq.control.protocol.ConfigRevision;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.control.protocol.CredentialListing;
 import io.quorummq.control.protocol.JsonCodec;
-import io.quorummq.core.ErrorKind;
 import io.quorummq.core.artemis.configuration.BrokerDocument;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.json.Json;
-import io.quorummq.core.thread.FutureFailure;
-import io.quorummq.replication.peer.NotSentException;
-import io.quorummq.replication.peer.PeerRejectedException;
 import io.quorummq.rest.api.Administration;
-import java.io.IOException;
+import io.quorummq.rest.api.ProblemType;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +55,13 @@ record RestAdministration(
     public CompletionStage<?> changeUser(String name, UserChange change, String by) {
         var update = new CredentialChange(
                 change.roles(), change.isOlderKeyRemoved(), change.newKey(), change.near(), change.isConfirmed());
-        CompletableFuture<?> done = CompletableFuture.completedFuture(null);
-        for (var call : update.withOverlap(change.overlaps()).calls(name)) {
-            done = done.thenCompose(previous -> send(call.by(by)));
+        var calls = update.withOverlap(change.overlaps()).calls(name, change.ifRevision());
+        var done = send(calls.getFirst().by(by));
+        for (var call : calls.subList(1, calls.size())) {
+            done = done.thenCompose(previous -> send(call.by(by)).exceptionally(failure -> {
+                throw ProblemType.OUTCOME_UNKNOWN.because(
+                        "The new key was added, but the previous key may still be valid. Repeat the request.");
+            }));
         }
         return done;
     }
@@ -122,23 +120,6 @@ record RestAdministration(
     }
 
     private <R> CompletableFuture<R> send(Call<R> call) {
-        return call.executeWith(cluster).exceptionally(thrown -> {
-            throw translate(FutureFailure.cause(thrown), call.type().effect() == CommandType.Effect.READ);
-        });
-    }
-
-    private static RuntimeException translate(Throwable failure, boolean isReadOnly) {
-        if (failure instanceof PeerRejectedException rejection) {
-            var reason = String.valueOf(failure.getMessage());
-            if (rejection.kind() == ErrorKind.UNAVAILABLE) {
-                return Failure.unavailable(reason);
-            }
-            return isReadOnly ? Failure.invalid(reason) : Failure.rejected(reason);
-        }
-        var isUnanswered = failure instanceof IOException || failure instanceof TimeoutException;
-        if (failure instanceof NotSentException || (isUnanswered && isReadOnly)) {
-            return Failure.unavailable("The leader cannot be reached. Nothing was done.");
-        }
-        return isUnanswered ? Failure.outcomeUnknown() : new CompletionException(failure);
+        return ClusterProblems.send(call, cluster);
     }
 }

@@ -17,12 +17,21 @@ public final class DescribeConnections implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var inventory = queues.inventory();
+        var allowed = new AllowedMember(queues, params);
+        var user = params.text("user");
+        var all = inventory.connections().stream()
+                .filter(one -> user.isEmpty() || user.get().equals(one.peer().user()))
+                .toList();
         return ListRequest.of(params, inventory)
                 .page(
                         "connectionList",
-                        inventory.connections(),
+                        all,
                         one -> one.peer().words(),
-                        DescribeConnections::members)
+                        one -> allowed.of(
+                                members(one),
+                                AllowedMember.MANAGE,
+                                rights ->
+                                        rights.mayCloseConnectionsOf(one.peer().user())))
                 .completedReply();
     }
 

@@ -17,9 +17,20 @@ public final class DescribeConsumers implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var inventory = queues.inventory();
+        var allowed = new AllowedMember(queues, params);
+
         var all = inventory.consumers(params.required("queueName"));
         return ListRequest.of(params, inventory)
-                .page("consumerList", all, consumer -> consumer.peer().words(), DescribeConsumers::members)
+                .page(
+                        "consumerList",
+                        all,
+                        consumer -> consumer.peer().words(),
+                        consumer -> allowed.of(
+                                members(consumer),
+                                AllowedMember.MANAGE,
+                                rights -> !consumer.id().isEmpty()
+                                        && rights.mayCloseConsumersOf(
+                                                consumer.peer().user())))
                 .completedReply();
     }
 

@@ -20,6 +20,7 @@ public final class DescribeDeadLetters implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var listing = ListRequest.of(params, queues.inventory());
+        var allowed = new AllowedMember(queues, params);
         return queues.management()
                 .deadLetters()
                 .thenApply(all -> listing.page(
@@ -28,7 +29,7 @@ public final class DescribeDeadLetters implements Action {
                                         .map(after -> Page.following(after, all.groups(), DescribeDeadLetters::key))
                                         .orElse(all.groups()),
                                 DescribeDeadLetters::searchText,
-                                DescribeDeadLetters::members)
+                                group -> allowed.ofQueue(members(group), group.queue()))
                         .put(
                                 "msgCount",
                                 all.groups().stream()

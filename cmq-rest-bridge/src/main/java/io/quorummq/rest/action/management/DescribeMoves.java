@@ -15,12 +15,18 @@ public final class DescribeMoves implements Action {
 
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
+        var allowed = new AllowedMember(queues, params);
         var id = params.text("moveId");
         var moves = queues.management().moves().stream()
                 .filter(move -> id.isEmpty() || move.id().equals(id.get()))
                 .toList();
         return ListRequest.of(params, queues.inventory())
-                .page("moveList", moves, move -> move.request().queue(), MoveParams::members)
+                .page(
+                        "moveList",
+                        moves,
+                        move -> move.request().queue(),
+                        move -> allowed.of(
+                                MoveParams.members(move), AllowedMember.CONSUME, rights -> rights.mayCancel(move.id())))
                 .completedReply();
     }
 

@@ -35,6 +35,10 @@ public final class DescribeOverview implements Action {
         var inventory = queues.inventory();
         var all = inventory.queues();
         var now = inventory.now();
+        Predicate<QueueSummary> unattended = queue -> isUnattended(queue, now);
+        Predicate<QueueSummary> stuck = queue -> queue.delivery().stuckConsumers() > 0;
+        Predicate<QueueSummary> paused = queue -> queue.delivery().isPaused();
+        Predicate<QueueSummary> expiring = queue -> isExpiring(queue, now);
         return new ResponseBuilder()
                 .put("timeMillis", now)
                 .put("queues", all.size())
@@ -46,10 +50,14 @@ public final class DescribeOverview implements Action {
                         all.stream()
                                 .mapToLong(queue -> queue.delivery().stuckConsumers())
                                 .sum())
-                .put(UNATTENDED_QUEUES, largest(all, queue -> isUnattended(queue, now), params))
-                .put(STUCK_QUEUES, largest(all, queue -> queue.delivery().stuckConsumers() > 0, params))
-                .put(PAUSED_QUEUES, largest(all, queue -> queue.delivery().isPaused(), params))
-                .put(EXPIRING_QUEUES, largest(all, queue -> isExpiring(queue, now), params))
+                .put(UNATTENDED_QUEUES, largest(all, unattended, params))
+                .put(STUCK_QUEUES, largest(all, stuck, params))
+                .put(PAUSED_QUEUES, largest(all, paused, params))
+                .put(EXPIRING_QUEUES, largest(all, expiring, params))
+                .put("unattendedQueueCount", all.stream().filter(unattended).count())
+                .put("stuckQueueCount", all.stream().filter(stuck).count())
+                .put("pausedQueueCount", all.stream().filter(paused).count())
+                .put("expiringQueueCount", all.stream().filter(expiring).count())
                 .completedReply();
     }
 

@@ -52,12 +52,13 @@ public final class DescribeQueues implements Action {
         } else {
             page = listing.pageOf(matches.get());
         }
+        var allowed = new AllowedMember(queues, params);
         var shard = queues.visibleShard();
         var configured = ListRequest.configuredNames(params, inventory);
         var withBalance = params.flag("withBalance").orElse(0) == 1;
         var withSize = params.flag("withSize").orElse(0) == 1;
         return listing.response("queueList", page, queue -> {
-                    var members = members(queue);
+                    var members = allowed.ofQueue(members(queue), queue.name());
                     if (withBalance) {
                         inventory.balance(queue.name()).ifPresent(balance -> members.put("balance", members(balance)));
                     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.action.management;
 
+import io.quorummq.core.Permission;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.topic.CmqTopicService;
 import io.quorummq.core.topic.PushStatus;
@@ -31,17 +32,29 @@ public final class DescribeSubscriptions implements Action {
         var withWaiting = params.flag("waiting").orElse(0) == 1;
         Predicate<PushStatus> isTroubled = status ->
                 status.state() == PushStatus.State.FAILING || (withWaiting && status.awaitsFirstSuccess(listing.now()));
+        var allowed = new AllowedMember(queues, params);
+        var owner = params.text("owner");
         var topics = queues.topics();
         var candidates = params.text("topicName").isPresent()
                 ? topics.subscriptions(topics.get(params.topicName()))
                 : topics.visibleSubscriptions();
         var all = candidates.stream()
+                .filter(subscription ->
+                        owner.isEmpty() || owner.equals(subscription.owner().map(SubscriptionOwner::id)))
                 .filter(subscription -> !onlyFailing
                         || topics.holdReason(subscription).isPresent()
                         || topics.pushStatus(subscription).filter(isTroubled).isPresent())
                 .sorted(ORDER)
                 .toList();
-        return listing.page(LIST, all, one -> searchText(topics, one), one -> members(topics, one))
+        return listing.page(
+                        LIST,
+                        all,
+                        one -> searchText(topics, one),
+                        one -> allowed.of(
+                                members(topics, one),
+                                AllowedMember.CHANGE,
+                                rights -> topics.controls(one)
+                                        && rights.onTopic(one.topic().value()).contains(Permission.RECEIVE)))
                 .completedReply();
     }
 

@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** Lists tenants with their usage and limits. An operator sees all tenants, and other callers see only their own. */
+/** Lists tenants with their usage and limits. An operator sees all tenants, and other callers see only their own. A caller that sees only a part of its tenant gets just the name. */
 public final class DescribeTenants implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var list = ListRequest.of(params, queues.inventory());
         var withShard = queues.seesShards();
         var seesAll = queues.seesAllTenants();
+        var seesUsage = seesAll || queues.management().rights().seesWholeTenant();
         var after = Pagination.after(params).orElse("");
         CompletionStage<PartialStatistics> statistics = params.allowsPartial()
                 ? queues.partialTenantStatistics()
@@ -34,7 +35,12 @@ public final class DescribeTenants implements Action {
                                     .filter(one -> one.tenant().name().value().compareTo(after) > 0)
                                     .toList(),
                             one -> one.tenant().name().value(),
-                            one -> members(one, withShard, unavailable))
+                            one -> seesUsage
+                                    ? members(one, withShard, unavailable)
+                                    : new ResponseBuilder()
+                                            .put(
+                                                    "tenantName",
+                                                    one.tenant().name().value()))
                     .flag("allTenants", seesAll);
             return (unavailable.isEmpty() ? page : page.put(ReplyMerger.UNAVAILABLE_SHARDS, unavailable)).reply();
         });

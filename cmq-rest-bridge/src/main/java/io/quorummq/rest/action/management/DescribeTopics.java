@@ -16,11 +16,12 @@ public final class DescribeTopics implements Action {
 
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
+        var allowed = new AllowedMember(queues, params);
         var inventory = queues.inventory();
         var configured = ListRequest.configuredNames(params, inventory);
         return ListRequest.of(params, inventory)
                 .page("topicList", inventory.topics(), TopicSummary::name, topic -> {
-                    var members = members(topic);
+                    var members = allowed.ofTopic(members(topic), topic.name());
                     configured.ifPresent(names -> members.flag("configured", names.contains(topic.name())));
                     return members;
                 })

@@ -76,8 +76,7 @@ final class CredentialLines {
     /** Returns a copy with the credential appended. Throws if its ID already exists. */
     CredentialLines with(Credential added) {
         if (byId.containsKey(added.secretId())) {
-            throw new CredentialException(
-                    "secretId " + added.secretId() + " already exists in " + source + "; remove it first");
+            throw new CredentialException("secretId " + added.secretId() + " already exists; remove it first");
         }
         var more = new ArrayList<>(lines);
         more.add(line(added));
@@ -141,8 +140,7 @@ final class CredentialLines {
 
     private CredentialLines replaced(String secretId, Function<Credential, List<String>> by) {
         if (!byId.containsKey(secretId)) {
-            throw new CredentialException(
-                    "secretId " + CredentialException.shown(secretId) + " is unknown in " + source);
+            throw new CredentialException("secretId " + CredentialException.shown(secretId) + " is unknown");
         }
         var rest = new ArrayList<String>();
         for (var i = 0; i < lines.size(); i++) {

@@ -36,6 +36,12 @@ public interface QueueManagement {
     /** Works like {@link #browse}, but returns all that is stored of each message. */
     CompletionStage<ExportPage> export(String queue, MessageSelection selection, String cursor);
 
+    /** Returns a part of the body of the message with this ID in any state, or an empty result if the queue lacks it. */
+    CompletionStage<Optional<BodyPart>> readBody(String queue, long id, long offset);
+
+    /** Returns what the caller may do. */
+    CallerRights rights();
+
     /** Stores all messages of the request that no earlier attempt has stored, or none of them. */
     CompletionStage<MessageImport.Progress> importLines(String queue, MessageImport request);
 

@@ -55,6 +55,16 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     }
 
     @Override
+    public CompletionStage<Optional<BodyPart>> readBody(String queue, long id, long offset) {
+        return byAddress.readBody(addressOf(queue), id, offset);
+    }
+
+    @Override
+    public CallerRights rights() {
+        return byAddress.rights();
+    }
+
+    @Override
     public CompletionStage<MessageImport.Progress> importLines(String queue, MessageImport request) {
         return byAddress.importLines(addressOf(queue), request);
     }

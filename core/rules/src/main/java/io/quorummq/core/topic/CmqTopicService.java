@@ -291,6 +291,11 @@ public final class CmqTopicService {
         return access().controls(subscription) ? endpoint : WebhookUrls.masked(endpoint);
     }
 
+    /** Returns whether a caller that may consume from the topic may also change, retry and delete this subscription. */
+    public boolean controls(Subscription subscription) {
+        return access().controls(subscription);
+    }
+
     /** See {@link SubscriptionOwners#holdReason}. */
     public Optional<String> holdReason(Subscription subscription) {
         return broker.owners().holdReason(subscription);

@@ -208,7 +208,7 @@ public final class AuthorizationPolicy {
                         .anyMatch(match -> wanted.overlaps(new AddressPattern(match, wildcards)));
     }
 
-    private static boolean isGranted(Credential credential, Set<Role> granted, CheckType permission) {
+    static boolean isGranted(Credential credential, Set<Role> granted, CheckType permission) {
         for (var role : granted) {
             if (permission.hasRole(role) && credential.roles().contains(role.getName())) {
                 return true;

@@ -39,6 +39,11 @@ public final class CallerPermissions {
         return logged(account, permission, destination, findMissingPermission(account, permission, destination, true));
     }
 
+    /** Works like {@link #missingPermission}, but logs no denial. */
+    public boolean allows(String account, Permission permission, SimpleString address) {
+        return findMissingPermission(account, permission, address, false).isEmpty();
+    }
+
     /** Works like {@link #missingOnQueue}, but logs no denial. */
     public boolean allowsOnQueue(String account, Permission permission, SimpleString destination) {
         return findMissingPermission(account, permission, destination, true).isEmpty();

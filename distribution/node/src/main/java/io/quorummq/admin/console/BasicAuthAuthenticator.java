@@ -2,11 +2,12 @@
 package io.quorummq.admin.console;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.rest.api.Problem;
+import io.quorummq.rest.api.ProblemType;
 import io.quorummq.rest.transport.ConnectionLogin;
 import io.quorummq.rest.transport.HttpLogins;
 import io.quorummq.rest.transport.HttpsTls;
 import java.util.concurrent.CompletableFuture;
-import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 
 /**
@@ -16,13 +17,12 @@ import org.eclipse.jetty.server.Request;
 public record BasicAuthAuthenticator(ConsoleAuthenticator logins) {
     /**
      * Completes on one of the server's threads with the credential that authenticates the request. If authentication
-     * fails, a {@link ConsoleException} is thrown or fails the future.
+     * fails, a {@link Problem} is thrown or fails the future.
      */
     public CompletableFuture<Credential> authenticate(Request request) {
         var site = ConsoleRequestContext.of(request);
         if (!site.isPrivate()) {
-            throw new ConsoleException(
-                    HttpStatus.FORBIDDEN_403,
+            throw ProblemType.TLS_REQUIRED.because(
                     "Without TLS, logins are accepted only from the node's own machine, through"
                             + " localhost or 127.0.0.1. Use 'https-port' of AdminPlugin in broker.xml.");
         }
@@ -33,9 +33,8 @@ public record BasicAuthAuthenticator(ConsoleAuthenticator logins) {
                 .whenCompleteAsync((user, failure) -> {}, request.getContext());
     }
 
-    private static ConsoleException authenticationRequired() {
-        return new ConsoleException(
-                HttpStatus.UNAUTHORIZED_401,
+    private static Problem authenticationRequired() {
+        return ProblemType.UNAUTHENTICATED.because(
                 "This page requires HTTP Basic authentication with a secretId and secretKey.");
     }
 }

@@ -6,20 +6,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.ExternalAccount;
 import io.quorummq.core.credential.LoginRequest;
-import io.quorummq.core.json.Json;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Threads;
-import io.quorummq.replication.peer.NotSentException;
-import io.quorummq.replication.peer.PeerRejectedException;
-import java.io.IOException;
+import io.quorummq.rest.api.Problem;
+import io.quorummq.rest.api.ProblemType;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -53,31 +51,29 @@ public final class Console implements Request.Handler, AutoCloseable {
     private static final int CALL_BYTES_MAX = 1 << 20;
 
     private static final Map<String, ClusterCall> CLUSTER_CALLS = Map.ofEntries(
-            Map.entry(
-                    "DescribeSession",
-                    (handler, by, form) -> CompletableFuture.completedFuture(Json.bytes(handler.describe(by)))),
-            Map.entry("DescribeCluster", (handler, by, form) -> handler.status(by)),
-            Map.entry("DescribeUsers", (handler, by, form) -> handler.listUsers(by)),
-            Map.entry(
-                    "AddUser",
-                    (handler, by, form) ->
-                            handler.addUser(by, field(form, "user"), field(form, "roles"), field(form, "tenant"))),
-            Map.entry(
-                    "SetRoles", (handler, by, form) -> handler.setRoles(by, field(form, "user"), field(form, "roles"))),
-            Map.entry("RemoveUser", (handler, by, form) -> handler.removeUser(by, field(form, "user"))),
-            Map.entry("SetNear", (handler, by, form) -> handler.setNear(by, field(form, "user"), field(form, "near"))),
+            Map.entry("DescribeSession", (console, call) -> console.users.describeSession(call)),
+            Map.entry("DescribeUsers", (console, call) -> console.users.list(call)),
+            Map.entry("DescribeGrants", (console, call) -> console.users.listGrants(call)),
+            Map.entry("AddUser", (console, call) -> console.users.add(call)),
+            Map.entry("SetRoles", (console, call) -> console.users.setRoles(call)),
+            Map.entry("SetNear", (console, call) -> console.users.setNear(call)),
+            Map.entry("RotateKey", (console, call) -> console.users.rotateKey(call)),
+            Map.entry("RemoveOlderKey", (console, call) -> console.users.removeOlderKey(call)),
+            Map.entry("RemoveUser", (console, call) -> console.users.remove(call)),
+            Map.entry("DescribeCluster", (console, call) -> console.cluster.status(call.by())),
             Map.entry(
                     "TransferLeadership",
-                    (handler, by, form) ->
-                            handler.transferLeadership(by, field(form, "node"), form.getOrDefault("shard", "0"))),
-            Map.entry("DescribeShardTenants", (handler, by, form) -> handler.listShardTenants(by)),
-            Map.entry("DescribePlugins", (handler, by, form) -> handler.listPlugins(by)),
-            Map.entry("DescribeOutboxes", (handler, by, form) -> handler.listOutboxes(by)));
+                    (console, call) -> console.cluster.transferLeadership(
+                            call.by(), call.field("node"), call.form().getOrDefault("shard", "0"))),
+            Map.entry("DescribeShardTenants", (console, call) -> console.cluster.listShardTenants(call.by())),
+            Map.entry("DescribePlugins", (console, call) -> console.cluster.listPlugins(call.by())),
+            Map.entry("DescribeOutboxes", (console, call) -> console.cluster.listOutboxes(call.by())));
 
     private final String cookieName;
     private final ConsoleAuthenticator logins;
     private final ConsoleActionHandler actions;
     private final ConsoleClusterHandler cluster;
+    private final ConsoleUserHandler users;
     private final ConsoleCallLimiter calls = new ConsoleCallLimiter();
     private final ExecutorService threads = Threads.fixed("console", THREADS, WAITING_MAX);
 
@@ -88,11 +84,16 @@ public final class Console implements Request.Handler, AutoCloseable {
      *     name
      */
     public Console(
-            UUID clusterId, ConsoleAuthenticator logins, ConsoleActionHandler actions, ConsoleClusterHandler cluster) {
+            UUID clusterId,
+            ConsoleAuthenticator logins,
+            ConsoleActionHandler actions,
+            ConsoleClusterHandler cluster,
+            ConsoleUserHandler users) {
         this.cookieName = "quorummq-" + Integer.toHexString(clusterId.hashCode());
         this.logins = logins;
         this.actions = actions;
         this.cluster = cluster;
+        this.users = users;
     }
 
     /** Handles a request for a console path; returns false for any other path. */
@@ -132,7 +133,10 @@ public final class Console implements Request.Handler, AutoCloseable {
             case "LogIn" -> logIn(exchange);
             case "LogOut" -> logOut(exchange);
             default ->
-                logins.sessionUser(exchange.cookie(), exchange.certificates(), exchange.address(), threads)
+                ClusterProblems.translated(
+                                logins.sessionUser(
+                                        exchange.cookie(), exchange.certificates(), exchange.address(), threads),
+                                true)
                         .thenCompose(user -> admit(call, user, exchange));
         };
         return answer.thenAccept(json -> exchange.respond(HttpStatus.OK_200, "application/json", json));
@@ -161,13 +165,13 @@ public final class Console implements Request.Handler, AutoCloseable {
         var caller = ExternalAccount.foldId(user.secretId());
         calls.acquire(caller);
         Request.addCompletionListener(exchange.request(), failure -> calls.release(caller));
-        return exchange.form(CALL_BYTES_MAX).thenComposeAsync(form -> perform(call, user, form, exchange), threads);
+        return exchange.form(CALL_BYTES_MAX)
+                .thenComposeAsync(form -> perform(new ConsoleCall(call, user, form, exchange)), threads);
     }
 
-    private CompletableFuture<byte[]> perform(
-            String call, Credential user, Map<String, String> form, ConsoleExchange exchange) {
-        var own = CLUSTER_CALLS.get(call);
-        return own == null ? actions.call(call, user, form, exchange) : own.perform(cluster, user, form);
+    private CompletionStage<byte[]> perform(ConsoleCall call) {
+        var own = CLUSTER_CALLS.get(call.name());
+        return own == null ? actions.perform(call) : own.perform(this, call);
     }
 
     /** Returns the names of all calls that need a session. */
@@ -177,30 +181,27 @@ public final class Console implements Request.Handler, AutoCloseable {
                 .toList();
     }
 
-    private static String field(Map<String, String> form, String name) {
-        return form.getOrDefault(name, "");
-    }
-
-    private static void sendError(ConsoleExchange exchange, Throwable failure) {
-        switch (failure) {
-            case ConsoleException rejection -> exchange.respondWithError(rejection.status(), rejection.getMessage());
-            case PeerRejectedException _ -> exchange.respondWithError(HttpStatus.CONFLICT_409, failure.getMessage());
-            case RejectedExecutionException _ ->
-                exchange.respondWithError(
-                        HttpStatus.SERVICE_UNAVAILABLE_503, "The console is busy. Try again in a moment.");
-            case NotSentException _ ->
-                exchange.respondWithError(
-                        HttpStatus.SERVICE_UNAVAILABLE_503, "The leader cannot be reached. Nothing was done.");
-            case IOException _, TimeoutException _ ->
-                exchange.respondWithError(
-                        HttpStatus.SERVICE_UNAVAILABLE_503,
-                        "The leader did not respond. The change may or may not have been applied.");
-            default -> {
-                LOG.error("Failed to process a console request; the browser receives HTTP status 500", failure);
-                exchange.respondWithError(
-                        HttpStatus.INTERNAL_SERVER_ERROR_500, "Internal error. See the node's log for details.");
-            }
+    private void sendError(ConsoleExchange exchange, Throwable failure) {
+        if (failure instanceof ActionFailure rejected) {
+            exchange.respondWithProblem(rejected.problem(), rejected.members());
+            return;
         }
+        var id = actions.nextRequestId();
+        var problem = switch (failure) {
+            case Problem known -> known;
+            case RejectedExecutionException _ ->
+                ProblemType.UNAVAILABLE.because("The console is busy. Try again in a moment.");
+            default ->
+                ClusterProblems.of(failure, false).orElseGet(() -> {
+                    LOG.error("Request {} to the console failed", id, failure);
+                    return Problem.internalError();
+                });
+        };
+        var members = problem.members(id);
+        if (!problem.parameter().isEmpty()) {
+            members.put("parameter", problem.parameter());
+        }
+        exchange.respondWithProblem(problem, members);
     }
 
     @Override
@@ -209,6 +210,6 @@ public final class Console implements Request.Handler, AutoCloseable {
     }
 
     private interface ClusterCall {
-        CompletableFuture<byte[]> perform(ConsoleClusterHandler handler, Credential by, Map<String, String> form);
+        CompletionStage<byte[]> perform(Console console, ConsoleCall call);
     }
 }

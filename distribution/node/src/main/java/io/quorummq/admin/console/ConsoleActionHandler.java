@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
-import io.quorummq.core.credential.Credential;
 import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.SelectionActions;
+import io.quorummq.rest.api.ProblemType;
 import io.quorummq.rest.http.JsonResponseCodec;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.ClientConnection;
 import io.quorummq.rest.request.RequestRouter;
 import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 
 /**
@@ -34,6 +32,13 @@ public final class ConsoleActionHandler {
             "DescribeDeadLetters",
             "DescribeMoves",
             "BrowseMessages",
+            "ReadMessageBody",
+            "ExportMessages",
+            "ImportMessages",
+            "CancelMessage",
+            "RescheduleMessage",
+            "TailQueue",
+            "TailTopic",
             "MoveMessages",
             "DiscardMessages",
             "CancelMove",
@@ -64,7 +69,6 @@ public final class ConsoleActionHandler {
             "DescribeSubscriptions",
             "Subscribe",
             "SetSubscriptionAttributes",
-            "ClearSubscriptionFilterTags",
             "RetrySubscription",
             "Unsubscribe",
             "CreateTenant",
@@ -78,14 +82,25 @@ public final class ConsoleActionHandler {
         this.requests = requests;
     }
 
-    /** Executes an action. The future completes with the CMQ JSON response, which may be an error response. */
-    CompletableFuture<byte[]> call(String action, Credential user, Map<String, String> form, ConsoleExchange exchange) {
+    long nextRequestId() {
+        return requests.nextId();
+    }
+
+    /** Executes an action. The future completes with the CMQ JSON response, or fails with an {@link ActionFailure}. */
+    CompletableFuture<byte[]> perform(ConsoleCall call) {
+        var action = call.name();
+        var exchange = call.exchange();
         if (!ALLOWED.contains(action)) {
-            throw new ConsoleException(HttpStatus.NOT_FOUND_404, "Unknown console API call " + action + ".");
+            throw ProblemType.NOT_FOUND.because("Unknown console API call " + action + ".");
         }
-        var parameters = new HashMap<>(form);
+        var parameters = new HashMap<>(call.form());
         parameters.put("Action", action);
-        parameters.put("SecretId", user.account());
+        parameters.put("SecretId", call.by().account());
+        if (action.startsWith("Tail")) {
+            parameters.put("waitSeconds", "0");
+        } else if (action.startsWith("Describe")) {
+            parameters.putIfAbsent("withAllowed", "1");
+        }
         NativeRequests.mark(action, parameters);
         var id = requests.nextId();
         requests.inFlight().requestStarted();
@@ -100,7 +115,12 @@ public final class ConsoleActionHandler {
                                 SelectionActions.nameOf(action, parameters),
                                 parameters,
                                 exchange.site().host()))
-                .thenApply(answer -> answers.writeForClient(answer, id, 0));
+                .thenApply(answer -> {
+                    if (answer.code() != 0) {
+                        throw new ActionFailure(requests.decode(answer), call.form(), id);
+                    }
+                    return answers.writeForClient(answer, id, 0);
+                });
     }
 
     private static final class UnmonitoredConnection implements ClientConnection {

@@ -10,6 +10,8 @@ import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.credential.PasswordVerifier;
 import io.quorummq.core.credential.RejectionLog;
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.rest.api.Problem;
+import io.quorummq.rest.api.ProblemType;
 import io.quorummq.rest.transport.ConnectionLogin;
 import io.quorummq.rest.transport.HttpLogins;
 import io.quorummq.rest.transport.LoginThrottle;
@@ -24,7 +26,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.eclipse.jetty.http.HttpStatus;
 
 /**
  * Authenticates console users. It issues a session cookie in exchange for a credential's key or an external login, and
@@ -90,7 +91,7 @@ public final class ConsoleAuthenticator {
     }
 
     /**
-     * Verifies the login without starting a session. A {@link ConsoleException} is thrown or fails the future, which may
+     * Verifies the login without starting a session. A {@link Problem} is thrown or fails the future, which may
      * complete on a thread that must not be blocked.
      */
     CompletableFuture<Credential> authenticate(LoginRequest login, String address, ConnectionLogin connection) {
@@ -150,8 +151,7 @@ public final class ConsoleAuthenticator {
             return Optional.empty();
         }
         rejections.add(login.claimedName(), address, ((LoginResult.Unavailable) result)::reason);
-        throw new ConsoleException(
-                HttpStatus.SERVICE_UNAVAILABLE_503,
+        throw ProblemType.UNAVAILABLE.because(
                 "Your login cannot be verified at the moment. Try again, or use a built-in credential.");
     }
 
@@ -183,9 +183,9 @@ public final class ConsoleAuthenticator {
         return key.get();
     }
 
-    private ConsoleException tooManyAttempts(String user, String address) {
+    private Problem tooManyAttempts(String user, String address) {
         rejections.addOnce(user, address, "too many attempts");
-        return new ConsoleException(HttpStatus.TOO_MANY_REQUESTS_429, "Too many failed logins. Try again in a minute.");
+        return ProblemType.TOO_MANY_FAILED_LOGINS.because("Too many failed logins. Try again in a minute.");
     }
 
     /**
@@ -242,6 +242,11 @@ public final class ConsoleAuthenticator {
                         threads);
     }
 
+    /** Returns whether a session would continue if its user had only the keys of this credential. */
+    CompletableFuture<Boolean> isValidWith(SessionCookie cookie, Credential user) {
+        return find(cookie).thenApply(session -> session.matchesKeyOf(user, cookie.token()));
+    }
+
     /** Ends a session. This does not need the directory. */
     CompletableFuture<Void> logOut(SessionCookie cookie, Executor threads) {
         return find(cookie)
@@ -255,11 +260,11 @@ public final class ConsoleAuthenticator {
                         threads);
     }
 
-    private static ConsoleException invalidLogin() {
-        return new ConsoleException(HttpStatus.UNAUTHORIZED_401, "Invalid user name or key.");
+    private static Problem invalidLogin() {
+        return ProblemType.UNAUTHENTICATED.because("Invalid user name or key.");
     }
 
-    private static ConsoleException noSession() {
-        return new ConsoleException(HttpStatus.UNAUTHORIZED_401, "Your session has ended. Log in again.");
+    private static Problem noSession() {
+        return ProblemType.UNAUTHENTICATED.because("Your session has ended. Log in again.");
     }
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
+import io.quorummq.rest.api.Problem;
+import io.quorummq.rest.api.ProblemType;
 import java.util.HashMap;
 import java.util.Map;
-import org.eclipse.jetty.http.HttpStatus;
 
 /**
  * Limits the number of concurrent console calls. A user gets another slot only while holding fewer than a third of the
@@ -18,14 +19,13 @@ final class ConsoleCallLimiter {
     private int free = SLOTS;
 
     /**
-     * Acquires a slot, which the caller must {@link #release}. Throws {@link ConsoleException} if no slot is available
+     * Acquires a slot, which the caller must {@link #release}. Throws {@link Problem} if no slot is available
      * to the user.
      */
     synchronized void acquire(String user) {
         var held = heldByUser.getOrDefault(user, 0);
         if (held * FREE_PER_HELD >= free) {
-            throw new ConsoleException(
-                    HttpStatus.SERVICE_UNAVAILABLE_503,
+            throw ProblemType.UNAVAILABLE.because(
                     "The console is busy, and " + held + " of your calls are in progress. Try again in a moment.");
         }
         heldByUser.put(user, held + 1);

@@ -3,6 +3,9 @@ package io.quorummq.admin.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.json.Json;
+import io.quorummq.rest.api.Problem;
+import io.quorummq.rest.api.ProblemType;
 import io.quorummq.rest.transport.HttpsTls;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
@@ -12,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.eclipse.jetty.http.HttpCookie;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.FormFields;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -20,7 +22,6 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.Fields;
 import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
-import org.jspecify.annotations.Nullable;
 
 /** An HTTP request to the console together with its response. All network I/O is non-blocking. */
 record ConsoleExchange(Request request, Response response, Callback callback, String cookieName) {
@@ -37,8 +38,7 @@ record ConsoleExchange(Request request, Response response, Callback callback, St
         if (!List.of(allowed).contains(request.getMethod())) {
             var names = String.join(", ", allowed);
             response.getHeaders().put(HttpHeader.ALLOW, names);
-            throw new ConsoleException(
-                    HttpStatus.METHOD_NOT_ALLOWED_405,
+            throw ProblemType.METHOD_NOT_ALLOWED.because(
                     "Method " + request.getMethod() + " is not supported; allowed: " + names);
         }
     }
@@ -46,8 +46,7 @@ record ConsoleExchange(Request request, Response response, Callback callback, St
     /** Reads the form parameters from the request body. */
     CompletableFuture<Map<String, String>> form(int bytesMax) {
         if (request.getLength() > bytesMax) {
-            throw new ConsoleException(
-                    HttpStatus.PAYLOAD_TOO_LARGE_413,
+            throw ProblemType.TOO_LARGE.because(
                     "The request body of " + request.getLength() + " bytes is too large; maximum: " + bytesMax);
         }
         var read = new CompletableFuture<Fields>();
@@ -59,8 +58,7 @@ record ConsoleExchange(Request request, Response response, Callback callback, St
                 Promise.Invocable.from(InvocationType.NON_BLOCKING, read::complete, read::completeExceptionally));
         return read.handle((fields, failure) -> {
             if (failure != null) {
-                throw new ConsoleException(
-                        HttpStatus.BAD_REQUEST_400, "Failed to read the form data: " + failure.getMessage());
+                throw ProblemType.INVALID_REQUEST.because("Failed to read the form data: " + failure.getMessage());
             }
             return fields.stream().collect(Collectors.toMap(Fields.Field::getName, Fields.Field::getValue));
         });
@@ -109,11 +107,11 @@ record ConsoleExchange(Request request, Response response, Callback callback, St
         response.write(true, ByteBuffer.wrap(body), callback);
     }
 
-    void respondWithError(int status, @Nullable String sentence) {
+    void respondWithProblem(Problem problem, Map<String, Object> members) {
         // Jetty closes a connection whose request body has not arrived, so the client must be told not to reuse it.
         if (!request.consumeAvailable()) {
             response.getHeaders().put(HttpHeader.CONNECTION, "close");
         }
-        respond(status, "text/plain", String.valueOf(sentence).getBytes(UTF_8));
+        respond(problem.status(), Problem.MEDIA_TYPE, Json.bytes(members));
     }
 }

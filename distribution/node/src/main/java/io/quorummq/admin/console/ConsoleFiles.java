@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
+import io.quorummq.rest.api.ProblemType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.eclipse.jetty.http.HttpStatus;
 
 /** Loads the console's static files from the class path. */
 final class ConsoleFiles {
@@ -27,7 +27,7 @@ final class ConsoleFiles {
         var resource = LIBRARIES.getOrDefault(name, "/console/" + name);
         try (var file = OWN.matcher(name).matches() ? ConsoleFiles.class.getResourceAsStream(resource) : null) {
             if (file == null) {
-                throw new ConsoleException(HttpStatus.NOT_FOUND_404, "Page not found.");
+                throw ProblemType.NOT_FOUND.because("Page not found.");
             }
             return file.readAllBytes();
         } catch (IOException e) {

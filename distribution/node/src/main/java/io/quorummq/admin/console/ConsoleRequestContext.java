@@ -2,12 +2,12 @@
 package io.quorummq.admin.console;
 
 import io.quorummq.core.TrialMode;
+import io.quorummq.rest.api.ProblemType;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +50,7 @@ public record ConsoleRequestContext(boolean isTls, InetAddress client, String ho
 
     void requirePrivate() {
         if (!isPrivate()) {
-            throw new ConsoleException(
-                    HttpStatus.FORBIDDEN_403,
+            throw ProblemType.TLS_REQUIRED.because(
                     "Without TLS, the console is available only from the node's own machine, through"
                             + " localhost or 127.0.0.1. Use its HTTPS port ('https-port', 'key-store' and"
                             + " 'key-store-password' of AdminPlugin in broker.xml), or a tunnel such as 'ssh -L'. To try it in a"
@@ -66,8 +65,7 @@ public record ConsoleRequestContext(boolean isTls, InetAddress client, String ho
     void requireSameOrigin(@Nullable String origin) {
         var own = (isTls ? "https://" : "http://") + host;
         if (!own.equalsIgnoreCase(origin)) {
-            throw new ConsoleException(
-                    HttpStatus.FORBIDDEN_403,
+            throw ProblemType.CROSS_SITE_REQUEST.because(
                     "The request's Origin is " + (origin == null ? "missing" : origin) + "; allowed: " + own);
         }
     }

@@ -2,6 +2,8 @@
 package io.quorummq.admin.console;
 
 import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.rest.api.Problem;
+import io.quorummq.rest.api.ProblemType;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -19,7 +21,6 @@ import java.util.Optional;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
-import org.eclipse.jetty.http.HttpStatus;
 
 /**
  * The encrypted login of an external user, with which any node can ask the directory again. The browser keeps the text
@@ -36,7 +37,7 @@ record SealedLogin(String key, String text) {
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
 
-    /** Encrypts a login with a new key. Throws {@link ConsoleException} if it does not fit into a cookie. */
+    /** Encrypts a login with a new key. Throws {@link Problem} if it does not fit into a cookie. */
     static SealedLogin of(LoginRequest login, SecureRandom random) {
         var key = new byte[KEY_BYTES];
         random.nextBytes(key);
@@ -46,10 +47,8 @@ record SealedLogin(String key, String text) {
             out.writeUTF(Objects.requireNonNullElse(login.password(), ""));
             out.writeBoolean(!login.certificates().isEmpty());
             if (out.size() > PLAINTEXT_BYTES_MAX) {
-                throw new ConsoleException(
-                        HttpStatus.PAYLOAD_TOO_LARGE_413,
-                        "The login has " + out.size() + " bytes; allowed in the console: at most "
-                                + PLAINTEXT_BYTES_MAX);
+                throw ProblemType.TOO_LARGE.because("The login has " + out.size()
+                        + " bytes; allowed in the console: at most " + PLAINTEXT_BYTES_MAX);
             }
             var padded = Arrays.copyOf(bytes.toByteArray(), Math.ceilDiv(out.size(), BLOCK_BYTES) * BLOCK_BYTES);
             var encrypted = cipher(Cipher.ENCRYPT_MODE, key).doFinal(padded);

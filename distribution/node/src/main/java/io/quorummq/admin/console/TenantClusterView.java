@@ -41,6 +41,36 @@ final class TenantClusterView {
         return new ClusterStatus(status.cluster(), status.shards(), List.of(), status.level(), status.standby());
     }
 
+    /** Returns the status without the disks and heaps, whose use is a total of queues that a restricted user cannot see. */
+    static ClusterStatus withoutMachines(ClusterStatus status) {
+        var shards = status.shards().stream()
+                .map(shard -> new ShardStatus(
+                        shard.shard(),
+                        shard.leader(),
+                        shard.term(),
+                        shard.replicas().stream()
+                                .map(TenantClusterView::withoutMachine)
+                                .toList()))
+                .toList();
+        return new ClusterStatus(status.cluster(), shards, status.warnings(), status.level(), status.standby());
+    }
+
+    private static ReplicaStatus withoutMachine(ReplicaStatus node) {
+        return new ReplicaStatus(
+                node.id(),
+                node.uuid(),
+                node.address(),
+                node.role(),
+                node.applied(),
+                node.fsynced(),
+                node.lagEntries(),
+                node.lagBytes(),
+                node.clockAheadSeconds(),
+                node.state(),
+                node.level(),
+                null);
+    }
+
     private static boolean isVoter(ReplicaStatus node, ShardStatus own) {
         return own.replica(node.id())
                 .filter(replica -> !replica.role().equals(ReplicaStatus.JOINING))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.LoginRequest;
+import io.quorummq.rest.api.Problem;
 import io.quorummq.rest.transport.ConnectionLogin;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -58,7 +59,7 @@ final class ConsoleAuthenticatorTest {
             logins.authenticate(LoginRequest.ofPassword(user, key), address, new ConnectionLogin())
                     .join();
             return 200;
-        } catch (ConsoleException e) {
+        } catch (Problem e) {
             return e.status();
         }
     }

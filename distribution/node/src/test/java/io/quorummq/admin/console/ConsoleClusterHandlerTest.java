@@ -13,7 +13,6 @@ import io.quorummq.control.protocol.PlacementStatus;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.json.Json;
 import io.quorummq.replication.peer.PeerRejectedException;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -38,8 +37,7 @@ final class ConsoleClusterHandlerTest {
             request -> request.command().equals("plan")
                     ? plan
                     : CompletableFuture.completedFuture(JsonCodec.bytes(STATUS)),
-            tenant -> 1,
-            new SecureRandom());
+            tenant -> 1);
 
     @Test
     void operatorSeesThePlacement() {
@@ -78,7 +76,6 @@ final class ConsoleClusterHandlerTest {
         assertThatThrownBy(() -> handler.transferLeadership(user, "n2", "0")).hasMessageContaining("requires the role");
         assertThatThrownBy(() -> handler.listShardTenants(user)).hasMessageContaining("requires the role");
         assertThatThrownBy(() -> handler.listOutboxes(user)).hasMessageContaining("requires the role");
-        assertThatThrownBy(() -> handler.setNear(user, "user", "orders")).hasMessageContaining("requires the role");
     }
 
     @Test
@@ -86,8 +83,7 @@ final class ConsoleClusterHandlerTest {
         var troubled = new ConsoleClusterHandler(
                 request -> CompletableFuture.completedFuture(
                         JsonCodec.bytes(new LeadershipTransferResponse("n2 is broken"))),
-                tenant -> 0,
-                new SecureRandom());
+                tenant -> 0);
 
         assertThatThrownBy(() -> troubled.transferLeadership(OPERATOR, "n2", "first"))
                 .hasMessage("The shard is 'first'; allowed: the number of a shard.");

@@ -11,6 +11,7 @@ import io.quorummq.core.credential.LoginRequest;
 import io.quorummq.core.credential.LoginResult;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.rest.api.Problem;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,7 +125,7 @@ final class ExternalSessionTest {
     private static String resultOrStatus(Supplier<CompletableFuture<String>> call) {
         return CompletableFuture.completedFuture(call)
                 .thenCompose(Supplier::get)
-                .exceptionally(failure -> String.valueOf(((ConsoleException) FutureFailure.cause(failure)).status()))
+                .exceptionally(failure -> String.valueOf(((Problem) FutureFailure.cause(failure)).status()))
                 .join();
     }
 

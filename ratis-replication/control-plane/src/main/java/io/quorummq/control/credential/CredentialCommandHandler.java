@@ -15,6 +15,7 @@ import io.quorummq.control.service.NodeService;
 import io.quorummq.control.shard.CommandContext;
 import io.quorummq.control.shard.CommandHandler;
 import io.quorummq.core.Audit;
+import io.quorummq.core.ErrorKind;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.AddressRole;
 import io.quorummq.core.credential.Credential;
@@ -61,6 +62,7 @@ public final class CredentialCommandHandler implements NodeService {
                 CommandHandler.of(AdminCommands.CREDENTIAL_ADD_NEAR, this::addToTenant),
                 CommandHandler.of(AdminCommands.CREDENTIAL_SET, this::set),
                 CommandHandler.of(AdminCommands.CREDENTIAL_SET_NEAR, this::setNear),
+                CommandHandler.of(AdminCommands.CREDENTIAL_SET_IF, this::setNear),
                 CommandHandler.of(AdminCommands.CREDENTIAL_REMOVE, this::remove));
     }
 
@@ -84,7 +86,10 @@ public final class CredentialCommandHandler implements NodeService {
             var added = credentialToAdd(request.secretId(), request.secretKey(), roles)
                     .withTenant(request.tenant());
             if (!exists(added.tenant(), context)) {
-                throw CredentialException.noTenant(added.tenant());
+                throw new PeerRejectedException(
+                        ErrorKind.TENANT_NOT_FOUND,
+                        String.valueOf(
+                                CredentialException.noTenant(added.tenant()).getMessage()));
             }
             return credentials.with(
                     added.withNear(Objects.requireNonNullElse(near, ""), named -> exists(named, context)));
@@ -95,6 +100,7 @@ public final class CredentialCommandHandler implements NodeService {
             throws PeerRejectedException, IOException {
         var change = CredentialChange.of(request);
         return write(context, request.secretId() + describe(change), () -> {
+            requireRevision(request);
             requireLevelForKey(change.newKey());
             requireAssignable(change.roles());
             return credentials.changed(
@@ -106,17 +112,33 @@ public final class CredentialCommandHandler implements NodeService {
             throws PeerRejectedException, IOException {
         var change = CredentialChange.of(request);
         var before = credentials.find(request.secretId());
-        if (change.isConfirmed() || before.isEmpty()) {
+        if (change.near() == null || change.isConfirmed() || before.isEmpty()) {
             return set(request, context);
         }
+        requireRevision(request);
         try {
             var after = change.applyTo(before.get(), named -> exists(named, context));
-            var confirmed = change.confirmed().call(request.secretId()).by(context.user());
+            var confirmed = change.confirmed()
+                    .call(request.secretId(), request.ifRevision())
+                    .by(context.user());
             // The change waits for the disk, so it must not run on the thread that received the response.
             return moves.verify(before.get(), after)
                     .thenCompose(verified -> context.shard().commands().execute(confirmed));
         } catch (CredentialException e) {
             throw new PeerRejectedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void requireRevision(SetCredentialRequest request) throws PeerRejectedException {
+        var expected = request.ifRevision();
+        if (expected != null
+                && credentials
+                        .find(request.secretId())
+                        .filter(user -> !user.revision().equals(expected))
+                        .isPresent()) {
+            throw new PeerRejectedException(
+                    ErrorKind.USER_CHANGED,
+                    "The user " + request.secretId() + " has been changed since it was read. Nothing was done.");
         }
     }
 
@@ -179,21 +201,30 @@ public final class CredentialCommandHandler implements NodeService {
         if (roles == null || Set.copyOf(roles).equals(Set.of(Credential.FULL_ACCESS))) {
             return;
         }
-        AddressRole.requireValid(roles);
+        try {
+            AddressRole.requireValid(roles);
+        } catch (CredentialException e) {
+            throw new PeerRejectedException(ErrorKind.INVALID_ROLE, String.valueOf(e.getMessage()));
+        }
         for (var role : roles) {
             if (role.startsWith("quorummq-") && !Credential.isBuiltInRole(role) && !credentials.enforcesRoles()) {
-                throw new PeerRejectedException("role " + role
-                        + " is not built in, and there are no <security-settings>; allowed: "
-                        + String.join(", ", Credential.VIEWER, Credential.FULL_ACCESS, Credential.ADMINISTRATOR));
+                throw new PeerRejectedException(
+                        ErrorKind.INVALID_ROLE,
+                        "role " + role
+                                + " is not built in, and there are no <security-settings>; allowed: "
+                                + String.join(
+                                        ", ", Credential.VIEWER, Credential.FULL_ACCESS, Credential.ADMINISTRATOR));
             }
         }
         if (roles.contains(Credential.VIEWER) || roles.contains(Credential.FULL_ACCESS)) {
             requireLevel(FeatureLevel.NAMED_ACCESS, "the roles " + roles + " require");
         }
         if (credentials.implicitAccess().filter(rules -> rules.lifts(roles)).isPresent()) {
-            throw new PeerRejectedException("the roles " + roles + " would give full access until the upgrade of the"
-                    + " cluster is complete, because there are no <security-settings>: add those with 'quorummq config"
-                    + " apply' first, or use --send and --consume");
+            throw new PeerRejectedException(
+                    ErrorKind.INVALID_ROLE,
+                    "the roles " + roles + " would give full access until the upgrade of the"
+                            + " cluster is complete, because there are no <security-settings>: add those with 'quorummq config"
+                            + " apply' first, or use --send and --consume");
         }
     }
 

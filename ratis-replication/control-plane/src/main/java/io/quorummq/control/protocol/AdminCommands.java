@@ -211,6 +211,14 @@ public final class AdminCommands {
             Empty.class,
             Duration.ofSeconds(30));
 
+    /** This is a separate command because earlier versions would ignore {@code ifRevision}. */
+    public static final CommandType<SetCredentialRequest, Empty> CREDENTIAL_SET_IF = CommandType.writing(
+            "credential-set-if",
+            Target.METADATA_LEADER,
+            SetCredentialRequest.class,
+            Empty.class,
+            Duration.ofSeconds(30));
+
     public static final CommandType<CredentialRequest, Empty> CREDENTIAL_REMOVE = CommandType.writing(
             "credential-remove", Target.METADATA_LEADER, CredentialRequest.class, Empty.class, Duration.ofSeconds(30));
 

@@ -142,5 +142,6 @@ public final class AdminRequests {
             boolean dropOlderKey,
             @Nullable String secretKey,
             @Nullable String near,
-            boolean isConfirmed) {}
+            boolean isConfirmed,
+            @Nullable String ifRevision) {}
 }

@@ -81,16 +81,27 @@ public record CredentialChange(
      * which a leader of any version understands.
      */
     public List<Call<Empty>> calls(String secretId) {
-        return replacesKeys
-                ? List.of(call(secretId), new CredentialChange(null, true, null).call(secretId))
-                : List.of(call(secretId));
+        return calls(secretId, null);
+    }
+
+    /** Works like {@link #calls(String)} for a credential that must still have a {@linkplain Credential#revision revision}. */
+    public List<Call<Empty>> calls(String secretId, @Nullable String ifRevision) {
+        var first = call(secretId, ifRevision);
+        return replacesKeys ? List.of(first, new CredentialChange(null, true, null).call(secretId)) : List.of(first);
     }
 
     /** Returns the first of the {@link #calls}, which is the only one unless the update replaces keys. */
     public Call<Empty> call(String secretId) {
+        return call(secretId, null);
+    }
+
+    /** Works like {@link #call(String)} for a credential that must still have a revision. */
+    public Call<Empty> call(String secretId, @Nullable String ifRevision) {
+        var unconditional = near == null ? AdminCommands.CREDENTIAL_SET : AdminCommands.CREDENTIAL_SET_NEAR;
         return Call.of(
-                near == null ? AdminCommands.CREDENTIAL_SET : AdminCommands.CREDENTIAL_SET_NEAR,
-                new SetCredentialRequest(secretId, joinRoles(roles), isOlderKeyDropped, newKey, near, isConfirmed));
+                ifRevision == null ? unconditional : AdminCommands.CREDENTIAL_SET_IF,
+                new SetCredentialRequest(
+                        secretId, joinRoles(roles), isOlderKeyDropped, newKey, near, isConfirmed, ifRevision));
     }
 
     /** Returns the same update, which moves the credential even if that leaves state behind. */

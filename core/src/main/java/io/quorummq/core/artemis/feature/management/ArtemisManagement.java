@@ -6,7 +6,9 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.ErrorKind;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.management.BodyPart;
 import io.quorummq.core.management.BrowsedMessage;
+import io.quorummq.core.management.CallerRights;
 import io.quorummq.core.management.ExportPage;
 import io.quorummq.core.management.Inventory.ClientInfo;
 import io.quorummq.core.management.MessageChange;
@@ -83,6 +85,20 @@ record ArtemisManagement(
             Audit.log(operator.userId(), "exported messages of queue " + name, Audit.now());
         }
         return new MessageExporter().run(searches, queue, selection, cursor);
+    }
+
+    @Override
+    public CompletionStage<Optional<BodyPart>> readBody(String name, long id, long offset) {
+        var queue = operator.queue("queueName", name, Permission.BROWSE);
+        if (offset == 0) {
+            Audit.log(operator.userId(), "read message " + id + " of queue " + name, Audit.now());
+        }
+        return new BodyReader(searches, queue, id, offset).run("");
+    }
+
+    @Override
+    public CallerRights rights() {
+        return new OperatorRights(operator, moveId -> findMove(moveId).map(RunningMove::sourceDestination));
     }
 
     @Override

@@ -62,7 +62,7 @@ record DeliveryManager(OperatorAccess operator, DeliverySettings settings, Ackno
                 .orElseThrow(() -> unknownConsumer(id))
                 .getRemotingConnection();
         var client = clientOf(connection);
-        if (!operator.managesClientsOf(client.user()) && !operator.managesAllTenants()) {
+        if (!operator.managesConsumersOf(client.user())) {
             throw CmqError.NO_PERMISSION.because(
                     "consumerId", id, "consumers of this SecretId, or of its tenant if it has the permission manage");
         }

@@ -72,14 +72,19 @@ record OperatorAccess(
     /** Checks a permission on the queue, and that it does not belong to another user. */
     void requireOnQueue(String parameter, String name, Permission permission, Queue queue) {
         requireOnQueue(parameter, name, permission, QueueAddress.destinationOf(queue));
-        if (permission != Permission.SEND && permission != Permission.SEE) {
-            var type = switch (permission) {
-                case BROWSE -> CheckType.BROWSE;
-                case DELETE -> CheckType.DELETE_DURABLE_QUEUE;
-                default -> CheckType.CONSUME;
-            };
-            reject(parameter, name, new QueueOwnershipPolicy(server).missingPermission(account, queue, type));
+        reject(parameter, name, missingOwnership(permission, queue));
+    }
+
+    private Optional<String> missingOwnership(Permission permission, Queue queue) {
+        if (permission == Permission.SEND || permission == Permission.SEE) {
+            return Optional.empty();
         }
+        var type = switch (permission) {
+            case BROWSE -> CheckType.BROWSE;
+            case DELETE -> CheckType.DELETE_DURABLE_QUEUE;
+            default -> CheckType.CONSUME;
+        };
+        return new QueueOwnershipPolicy(server).missingPermission(account, queue, type);
     }
 
     /** Returns the queue named by a request parameter, without checking any permission. */
@@ -114,12 +119,22 @@ record OperatorAccess(
     /** Returns whether the credential may consume from the queue, without logging a denial. */
     boolean mayConsume(String name) {
         return findNamed(name)
-                .filter(queue -> account.isEmpty()
-                        || (permissions.allowsOnQueue(account, Permission.RECEIVE, QueueAddress.destinationOf(queue))
-                                && new QueueOwnershipPolicy(server)
-                                        .missingPermission(account, queue, CheckType.CONSUME)
-                                        .isEmpty()))
+                .filter(queue -> allows(Permission.RECEIVE, queue))
                 .isPresent();
+    }
+
+    /** Returns whether {@link #requireOnQueue(String, String, Permission, Queue)} would pass, without logging a denial. */
+    boolean allows(Permission permission, Queue queue) {
+        return allowsOnQueue(permission, QueueAddress.destinationOf(queue))
+                && missingOwnership(permission, queue).isEmpty();
+    }
+
+    boolean allowsOnQueue(Permission permission, SimpleString destination) {
+        return account.isEmpty() || permissions.allowsOnQueue(account, permission, destination);
+    }
+
+    boolean allowsOnTopic(Permission permission, SimpleString address) {
+        return account.isEmpty() || permissions.allows(account, permission, address);
     }
 
     boolean canSeeQueue(SimpleString destination) {
@@ -158,6 +173,10 @@ record OperatorAccess(
     /** Returns whether the credential may list and close the connections of the user. */
     boolean managesClientsOf(String user) {
         return isTenantUser(user) && (user.equals(userId()) || isManager());
+    }
+
+    boolean managesConsumersOf(String user) {
+        return managesClientsOf(user) || managesAllTenants();
     }
 
     boolean managesAllTenants() {

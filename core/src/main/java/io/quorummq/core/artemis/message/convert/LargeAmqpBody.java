@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.management.BodyPart.Encoding;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,6 +67,16 @@ final class LargeAmqpBody {
     /** Reads the body. Returns empty if it is small, malformed or beyond the limits for this protocol. */
     static Optional<LargeAmqpBody> of(AMQPMessage message, WireFormat format) {
         return find(message).filter(body -> body.measure(format));
+    }
+
+    /** See {@link BodyContent#write}. */
+    static Optional<Encoding> writeContent(AMQPMessage message, OutputStream out) throws IOException {
+        var body = find(message).orElse(null);
+        if (body == null || body.hasValues() || body.staysEncoded()) {
+            return Optional.empty();
+        }
+        body.writeTo(out, null);
+        return Optional.of(body.encoding == EncodingCodes.STR32 ? Encoding.TEXT : Encoding.BASE64);
     }
 
     private static Optional<LargeAmqpBody> find(AMQPMessage message) {

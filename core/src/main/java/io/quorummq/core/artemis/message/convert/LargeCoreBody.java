@@ -104,7 +104,7 @@ record LargeCoreBody(ICoreMessage message, byte type, WireFormat format) {
         }
     }
 
-    private void writeContent(OutputStream out) throws IOException {
+    void writeContent(OutputStream out) throws IOException {
         try (var in = StoredBody.open(message)) {
             in.skipNBytes(prefixBytes());
             if (type == Message.TEXT_TYPE) {

@@ -38,13 +38,19 @@ import org.slf4j.LoggerFactory;
  * The body of a message of any protocol, as the text that the CMQ API returns. Text is unchanged, bytes become text if
  * they are valid UTF-8 and Base64 otherwise, and maps, streams and lists become JSON. Every message yields a body,
  * however unusual its content.
+ *
+ * @param isStructured whether the body is a map, a list or an object rather than text or bytes
  */
-public record MessageBody(String text, boolean isBase64) {
+public record MessageBody(String text, boolean isBase64, boolean isStructured) {
     private static final Logger LOG = LoggerFactory.getLogger(MessageBody.class);
     /** The size of the largest body that an operator sees as text, because a body can only be decoded as a whole. */
     public static final long DECODED_BYTES_MAX = 4 << 20;
 
     private static final MessageBody EMPTY = new MessageBody("", false);
+
+    public MessageBody(String text, boolean isBase64) {
+        this(text, isBase64, false);
+    }
 
     /** Reads the body. A large one waits for the memory that this takes. */
     public static MessageBody of(Message message) {
@@ -93,7 +99,7 @@ public record MessageBody(String text, boolean isBase64) {
             }
         }
         return sections.get(0) instanceof AmqpSequence
-                ? new MessageBody(JsonValueRenderer.of(items), false)
+                ? new MessageBody(JsonValueRenderer.of(items), false, true)
                 : ofBytes(bytes);
     }
 
@@ -104,7 +110,7 @@ public record MessageBody(String text, boolean isBase64) {
         if (value instanceof Binary binary) {
             return ofBytes(List.of(binary));
         }
-        return new MessageBody(isPlain(value) ? value.toString() : JsonValueRenderer.of(value), false);
+        return new MessageBody(isPlain(value) ? value.toString() : JsonValueRenderer.of(value), false, !isPlain(value));
     }
 
     /**
@@ -141,8 +147,8 @@ public record MessageBody(String text, boolean isBase64) {
             case Message.TEXT_TYPE -> ofCoreText(buffer);
             case Message.MAP_TYPE ->
                 new MessageBody(
-                        JsonValueRenderer.of(MapMessageUtil.readBodyMap(buffer).getMap()), false);
-            case Message.STREAM_TYPE -> new MessageBody(JsonValueRenderer.of(items(buffer)), false);
+                        JsonValueRenderer.of(MapMessageUtil.readBodyMap(buffer).getMap()), false, true);
+            case Message.STREAM_TYPE -> new MessageBody(JsonValueRenderer.of(items(buffer)), false, true);
             case Message.OBJECT_TYPE -> ofCoreObject(buffer);
             default -> ofBytes(remaining(buffer));
         };
@@ -159,7 +165,8 @@ public record MessageBody(String text, boolean isBase64) {
         }
         var serialized = new byte[Math.min(buffer.readInt(), buffer.readableBytes())];
         buffer.readBytes(serialized);
-        return ofBytes(serialized);
+        var shown = ofBytes(serialized);
+        return new MessageBody(shown.text, shown.isBase64, true);
     }
 
     private static List<Object> items(ActiveMQBuffer buffer) {

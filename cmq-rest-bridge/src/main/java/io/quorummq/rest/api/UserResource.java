@@ -87,7 +87,7 @@ public final class UserResource {
             }
             return access.cluster()
                     .requireUnused(user.secretId())
-                    .thenCompose(unused -> {
+                    .thenCompose(_ -> {
                         if (roles == null) {
                             throw CredentialException.noGrant(user.secretId());
                         }

@@ -81,7 +81,7 @@ public record ConsoleUserHandler(
         }
         var user = call.field("tenant").isEmpty() ? granted : withTenant(granted, call.field("tenant"));
         return cluster.requireUnused(name)
-                .thenCompose(unused -> cluster.addUser(user, ConsoleClusterHandler.author(call.by())))
+                .thenCompose(_ -> cluster.addUser(user, ConsoleClusterHandler.author(call.by())))
                 .thenApply(added -> Json.bytes(Map.of("user", name, "key", user.secretKey())));
     }
 

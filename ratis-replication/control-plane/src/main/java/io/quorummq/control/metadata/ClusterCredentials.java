@@ -203,7 +203,7 @@ public final class ClusterCredentials implements Credentials {
     /** Returns a copy of the stored credentials, whose roles may not name all of their {@link #implicitAccess}. */
     public ClusterCredentialStore stored() {
         // The errors of a change reach remote clients, so they must not name a file.
-return new ClusterCredentialStore("the cluster's credentials", text());
+        return new ClusterCredentialStore("the cluster's credentials", text());
     }
 
     /** Returns the serialized credentials with one added. Fails if the ID already exists. */

@@ -341,7 +341,7 @@ final class QueueOperatorCommandsTest {
         }
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(shell.out("queue dead-letters"))
-                        .containsPattern("dead +kept +1 ")
+                        .containsPattern("dead +kept +1 .* rolled-back=1")
                         .containsPattern("dead +gone +1 "));
         assertThat(shell.out("queue browse dead --source kept"))
                 .contains("by kept")

@@ -434,7 +434,8 @@ final class ConsoleTest {
                         .body()
                         .strip())
                 .isEqualTo("{\"name\":\"default\"}");
-        assertThat(user.call("DescribeCluster", Map.of()).body()).doesNotContain("diskFreeBytes");
+        assertThat(user.call("DescribeCluster", Map.of()).body())
+                .contains("\"diskFreeBytes\":0,", "\"console\":\"http");
         assertThat(user.ok("DescribeSession")).containsEntry("mayCreate", false).containsEntry("managesTenants", false);
         try (var own = amqp().createConnection("worker", KEY);
                 var other = amqp().createConnection(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey())) {

@@ -38,6 +38,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -116,6 +117,56 @@ final class SpreadCmqTest {
 
         assertRejected(create + " " + NativeRequests.MARK + "=1", CmqError.DEAD_LETTER_QUEUE_NOT_FOUND);
         call(create);
+    }
+
+    @Test
+    void dependentsOfAQueueAreFoundOnAllShards() {
+        create("m-hub");
+        for (var prefix : List.of("a", "m", "mz")) {
+            call("CreateTopic topicName=" + prefix + "-spoke");
+            subscribe(prefix + "-spoke", "m-hub");
+            call("CreateQueue queueName=" + prefix + "-spoke-source" + policy("m-hub"));
+        }
+
+        var hub = routed("DescribeQueues queueName=m-hub withDependents=1")
+                .rows("queueList")
+                .getFirst();
+
+        assertThat(texts(hub, "subscriptionList", "topicName")).containsExactly("a-spoke", "m-spoke", "mz-spoke");
+        assertThat(texts(hub, "subscriptionList", "subscriptionName")).containsOnly("copy");
+        assertThat(hub.members().get("deadLetterSourceList"))
+                .isEqualTo(List.of("a-spoke-source", "m-spoke-source", "mz-spoke-source"));
+        assertThat(Stream.of("subscriptionCount", "deadLetterSourceCount", "quarantined")
+                        .map(hub::text))
+                .containsExactly("3", "3", "0");
+        for (var prefix : List.of("a", "m", "mz")) {
+            call("Unsubscribe subscriptionName=copy topicName=" + prefix + "-spoke");
+            assertThat(routed("DescribeTopics topicName=" + prefix + "-spoke").rows("topicList"))
+                    .hasSize(1);
+            routed("RemoveTopic topicName=" + prefix + "-spoke");
+            call("DeleteQueue queueName=" + prefix + "-spoke-source");
+        }
+        call("DeleteQueue queueName=m-hub");
+    }
+
+    @Test
+    void revisionOfATenantIsThatOfItsHome() {
+        cluster.command("tenant", "create", "remote", "--shard=1");
+        try (var client = CmqClient.blocking(
+                node().cmqEndpoints().get(0), ShardedCluster.OPERATOR, InstantSource.system(), new SecureRandom())) {
+            Function<String, ResponseRow> call =
+                    words -> client.callAndWait(words.split(" ", 2)[0], parameters(words + " NativeRanges=1"));
+            var old = texts(call.apply("DescribeTenants searchWord=remote"), "tenantList", "revision")
+                    .getFirst();
+
+            var current = call.apply("SetTenantAttributes tenantName=remote maxQueues=5 ifRevision=" + old)
+                    .text("revision");
+
+            assertThatThrownBy(() -> call.apply("DeleteTenant tenantName=remote ifRevision=" + old))
+                    .hasMessageContaining("ifRevision");
+            var _ = call.apply("SetTenantAttributes tenantName=remote ifRevision=" + current);
+            var _ = call.apply("DeleteTenant tenantName=remote ifRevision=" + current);
+        }
     }
 
     @Test

@@ -190,6 +190,7 @@ final class ActionMatrix {
                     done("PublishMessage topicName=QUEUE-news msgBody=2nd"),
                     done("BatchPublishMessage topicName=QUEUE-news msgBody.1=3rd"),
                     rejected("DeleteTopic topicName=QUEUE-news"),
+                    rejected("RemoveTopic topicName=QUEUE-news"),
                     done("subscription delete QUEUE-news all"),
                     done("Subscribe topicName=QUEUE-news subscriptionName=all protocol=queue endpoint=QUEUE"),
                     done("Unsubscribe topicName=QUEUE-news subscriptionName=all"),

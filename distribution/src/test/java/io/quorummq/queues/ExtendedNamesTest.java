@@ -3,18 +3,29 @@ package io.quorummq.queues;
 
 import static io.quorummq.queues.SharedTenantNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchException;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cli.RestUser;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.ResponseRow;
+import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.queues.SharedTenantNode.Jms;
 import io.quorummq.queues.SharedTenantNode.User;
+import io.quorummq.rest.action.NativeRequests;
 import jakarta.jms.JMSException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import org.assertj.core.api.SoftAssertions;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.eclipse.paho.client.mqttv3.MqttClient;
+import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
+import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +36,29 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ExtendedNamesTest extends SharedNodeTestBase {
     private static final String NOT_FOUND = "4440/10100";
     private static final String BAD_NAME = "4000/10020";
+
+    private static final List<String> ODD_NAMES = List.of(
+            "odd",
+            "ODD",
+            "odd ",
+            " odd",
+            "odd\t",
+            "odd.*",
+            "odd.#",
+            "odd/a/b",
+            "../odd",
+            "odd订单😀",
+            "odd%20+&=",
+            "odd\\a",
+            "odd,b",
+            "odd(",
+            "odd::a",
+            "odd::",
+            "odd..a.",
+            "$odd",
+            "quorummq.odd",
+            "odd" + "o".repeat(990),
+            "odd" + "o".repeat(1500));
 
     @Override
     String brokerXml(String usual) {
@@ -131,6 +165,176 @@ final class ExtendedNamesTest extends SharedNodeTestBase {
                 return cmq.callAndWait(all.get(0), parameters);
             }
         }
+    }
+
+    /** The ways to create queues and topics. */
+    enum Origin {
+        CORE,
+        AMQP,
+        OPENWIRE,
+        STOMP,
+        MQTT,
+        MANAGEMENT,
+        CMQ
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void whateverCanBeCreatedCanBeOpenedAndDeleted(Origin origin) throws Exception {
+        createOpenAndDelete(origin, shared.user("default", ""));
+    }
+
+    @Test
+    void whateverATenantCanCreateCanBeOpenedAndDeleted() throws Exception {
+        createOpenAndDelete(Origin.CORE, shared.tenant(""));
+    }
+
+    @Test
+    void missingNameWithTheTenantsPrefixDeletesNoOtherObject() throws Exception {
+        var user = shared.tenant("");
+        try (var cmq = shared.node.cmq(new Credential(user.id, SharedTenantNode.KEY))) {
+            for (var kind : List.of("Queue", "Topic")) {
+                var parameter = kind.toLowerCase(Locale.ROOT) + "Name";
+                cmq.callAndWait("Declare" + kind, Map.of(parameter, kind));
+
+                unlessRejected(() -> cmq.callAndWait("Remove" + kind, Map.of(parameter, user.tenant + "." + kind)));
+
+                assertThat(names(cmq, kind, Map.of(parameter, kind))).containsExactly(kind);
+            }
+        }
+    }
+
+    private void createOpenAndDelete(Origin origin, User user) throws Exception {
+        try (var cmq = shared.node.cmq(new Credential(user.id, SharedTenantNode.KEY))) {
+            var oldQueues = names(cmq, "Queue", Map.of());
+            var oldTopics = names(cmq, "Topic", Map.of());
+            create(origin, user, cmq);
+
+            var queues = names(cmq, "Queue", Map.of());
+            var topics = names(cmq, "Topic", Map.of());
+            assertThat(queues).hasSizeGreaterThan(oldQueues.size() + 5);
+            assertThat(topics).hasSizeGreaterThan(oldTopics.size() + 5);
+            openAndDelete(cmq, "Queue", queues, oldQueues);
+            openAndDelete(cmq, "Topic", topics, oldTopics);
+        }
+    }
+
+    private static void openAndDelete(CmqClient cmq, String kind, List<String> all, List<String> kept) {
+        var softly = new SoftAssertions();
+        for (var name : all.stream().filter(name -> !kept.contains(name)).toList()) {
+            var named = Map.of(kind.toLowerCase(Locale.ROOT) + "Name", name);
+            softly.assertThat(names(cmq, kind, named)).containsExactly(name);
+            softly.assertThatCode(() -> cmq.callAndWait("Remove" + kind, named))
+                    .as("deleting [%s]", name)
+                    .doesNotThrowAnyException();
+            softly.assertThat(names(cmq, kind, named)).isEmpty();
+        }
+        softly.assertThat(names(cmq, kind, Map.of())).isEqualTo(kept);
+        softly.assertAll();
+    }
+
+    private static List<String> names(CmqClient cmq, String kind, Map<String, String> named) {
+        var noun = kind.toLowerCase(Locale.ROOT);
+        return cmq
+                .callAndWait("Describe" + kind + "s", named.isEmpty() ? Map.of("limit", "1000") : named)
+                .rows(noun + "List")
+                .stream()
+                .map(row -> row.text(noun + "Name"))
+                .toList();
+    }
+
+    /** Creates a queue, a topic and a subscription with each name, as far as the protocol accepts it. */
+    private void create(Origin origin, User user, CmqClient cmq) throws Exception {
+        switch (origin) {
+            case CORE, AMQP, OPENWIRE -> createOverJms(user, Jms.valueOf(origin.name()));
+            case STOMP -> createOverStomp(user);
+            case MQTT -> createOverMqtt(user);
+            case MANAGEMENT -> createOverHttp(cmq, "Declare");
+            case CMQ -> createOverHttp(cmq, "Create");
+        }
+    }
+
+    private static void createOverJms(User user, Jms client) throws JMSException {
+        var tenant = new TenantName(user.tenant);
+        var session = user.session(client, tenant.addressOf("client"));
+        session.createTemporaryQueue();
+        session.createDurableSubscriber(
+                        session.createTopic(tenant.addressOf("odd-case").toUpperCase(Locale.ROOT)), "case")
+                .close();
+        for (var name : ODD_NAMES) {
+            unlessRejected(() -> session.createProducer(session.createQueue(tenant.addressOf(name)))
+                    .send(session.createTextMessage("a")));
+            unlessRejected(
+                    () -> session.createDurableSubscriber(session.createTopic(tenant.addressOf(topicFor(name))), name)
+                            .close());
+        }
+    }
+
+    private void createOverStomp(User user) throws Exception {
+        for (var name : ODD_NAMES) {
+            var escaped = name.replace("\\", "\\\\").replace(":", "\\c");
+            try (var stomp = new StompTestClient(shared.node.port(Port.CORE))) {
+                stomp.connect(user.id, "1.2", "client-id:client" + ODD_NAMES.indexOf(name));
+                stomp.writeRaw("SEND\ndestination-type:ANYCAST\nreceipt:r\ndestination:" + escaped + "\n\n\0");
+                if (stomp.response().getAction().equals("RECEIPT")) {
+                    stomp.writeRaw(
+                            "SUBSCRIBE\nid:1\nsubscription-type:MULTICAST\ndurable-subscription-name:all\nreceipt:r\n"
+                                    + "destination:" + topicFor(escaped) + "\n\n\0");
+                    stomp.response();
+                }
+            }
+        }
+    }
+
+    private void createOverMqtt(User user) throws Exception {
+        var options = new MqttConnectOptions();
+        options.setCleanSession(false);
+        options.setUserName(user.id);
+        options.setPassword(SharedTenantNode.KEY.toCharArray());
+        var url = "tcp://127.0.0.1:" + shared.node.port(Port.CORE);
+        try (var mqtt = new MqttClient(url, "device", new MemoryPersistence())) {
+            mqtt.connect(options);
+            // These characters can end the connection.
+            ODD_NAMES.stream()
+                    .filter(name -> !name.contains("\t") && !name.contains("😀"))
+                    .forEach(name -> unlessRejected(() -> mqtt.subscribe(topicFor(name), 1)));
+            mqtt.subscribe("odd/+/#", 1);
+            mqtt.disconnect(0);
+        }
+    }
+
+    private static void createOverHttp(CmqClient cmq, String verb) {
+        for (var name : ODD_NAMES) {
+            unlessRejected(() -> cmq.callAndWait(verb + "Queue", Map.of("queueName", name, NativeRequests.MARK, "1")));
+            unlessRejected(() -> cmq.callAndWait(verb + "Topic", Map.of("topicName", name, NativeRequests.MARK, "1")));
+        }
+    }
+
+    private static void unlessRejected(ThrowingCallable creation) {
+        var _ = catchException(creation);
+    }
+
+    private static String topicFor(String queue) {
+        return queue.replace("odd", "oddt").replace("ODD", "ODDT");
+    }
+
+    @Test
+    void topicThatCmqCannotNameIsDeletedOnceItHasNoSubscription() throws Exception {
+        var user = shared.tenant("");
+        var login = new Credential(user.id, SharedTenantNode.KEY);
+        var rest = new RestUser(shared.node.port(Port.CMQ), login);
+        try (var cmq = shared.node.cmq(login)) {
+            cmq.callAndWait("DeclareTopic", Map.of("topicName", "news "));
+        }
+        var session = user.session(Jms.CORE, user.address("reader"));
+        session.createDurableSubscriber(session.createTopic(user.address("news ")), "all")
+                .close();
+
+        assertThat(rest.status("DELETE /topics/news%20")).isEqualTo(409);
+        session.unsubscribe("all");
+        assertThat(rest.status("DELETE /topics/news")).isEqualTo(404);
+        assertThat(rest.status("DELETE /topics/news%20")).isEqualTo(204);
+        assertThat(user.list("DescribeTopics", "topicList", "topicName")).isEmpty();
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.quorummq.cli.admin.CredentialCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
+import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.config.Port;
 import io.quorummq.core.credential.Credential;
 import jakarta.jms.ConnectionFactory;
@@ -203,6 +204,11 @@ final class QueueManagementTest {
             assertThat(subscriber.receive(PATIENCE.toMillis())).isNotNull();
             jms.rollback();
             await().atMost(PATIENCE).until(() -> call("DescribeDeadLetters").number("msgCount") == 1);
+            assertThat(new ResponseRow(call("DescribeDeadLetters").members())
+                            .rows("groupList")
+                            .getFirst()
+                            .object("failures"))
+                    .containsOnlyKeys("rolled-back");
 
             assertThat(moved(support, "queueName=DLQ"))
                     .containsEntry("skipped", 1)

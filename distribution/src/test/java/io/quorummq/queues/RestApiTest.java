@@ -28,6 +28,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -238,6 +242,64 @@ final class RestApiTest {
                 .contains("Unknown member");
     }
 
+    @Test
+    void changeWithAnOutdatedEntityTagIsRejected() throws Exception {
+        call("PUT /queues/tagged");
+        call("PUT /topics/tagged-news");
+        var subscription = "/topics/tagged-news/subscriptions/copy";
+        call("PUT " + subscription, "{'protocol': 'queue', 'endpoint': 'tagged'}");
+        await().atMost(PATIENCE).until(() -> status("PUT /tenants/tagged-team") == 201);
+        var empty = tagOf("/queues/tagged");
+
+        call("POST /topics/tagged-news/messages", "counted");
+
+        assertThat(tagOf("/queues/tagged")).isEqualTo(empty);
+        assertConditional(subscription, "{'filterTags': ['t%d']}");
+        assertConditional("/topics/tagged-news", "{'maxMessageBytes': 200%d}");
+        assertConditional("/queues/tagged", "{'visibilityTimeout': 10%d}");
+        assertConditional("/tenants/tagged-team", "{'maxQueues': 10%d}");
+    }
+
+    /** Changes a resource in eight ways at once, and then deletes it. */
+    private static void assertConditional(String path, String change) throws Exception {
+        var old = tagOf(path);
+        List<Callable<HttpResponse<byte[]>>> changes = IntStream.range(0, 8)
+                .mapToObj(i -> change.formatted(i).replace('\'', '"').getBytes(UTF_8))
+                .<Callable<HttpResponse<byte[]>>>map(body -> () -> send("PATCH " + path, body, "If-Match", old))
+                .toList();
+        List<HttpResponse<byte[]>> responses;
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            responses =
+                    threads.invokeAll(changes).stream().map(Future::resultNow).toList();
+        }
+
+        var current = tagOf(path);
+        assertThat(responses)
+                .extracting(HttpResponse::statusCode)
+                .containsOnly(204, 412)
+                .containsOnlyOnce(204);
+        assertThat(responses)
+                .flatMap(response -> response.headers().allValues("ETag"))
+                .containsExactly(current);
+        for (var method : List.of("GET ", "PUT ", "DELETE ")) {
+            for (var tag : List.of(old, "W/" + current, current.replace("\"", ""))) {
+                assertThat(status(method + path, "If-Match", tag))
+                        .as("%s%s if %s", method, path, tag)
+                        .isEqualTo(412);
+            }
+        }
+        assertThat(status("GET " + path, "If-None-Match", current)).isEqualTo(200);
+        assertThat(status("PATCH " + path, "If-Match", "*")).isEqualTo(204);
+        assertThat(status("DELETE " + path, "If-Match", old + ", " + tagOf(path)))
+                .isEqualTo(204);
+        assertThat(status("PUT " + path, "If-Match", old)).isEqualTo(412);
+        assertThat(status("GET " + path)).isEqualTo(404);
+    }
+
+    private static String tagOf(String path) throws Exception {
+        return send("GET " + path, new byte[0]).headers().firstValue("ETag").orElseThrow();
+    }
+
     /** Asserts that writing back what GET has returned undoes a change. */
     private static void assertWrittenBack(String path, String change) throws Exception {
         var before = call("GET " + path);
@@ -288,6 +350,7 @@ final class RestApiTest {
         assertThat(members(first, "groups", "reason")).containsExactly("invalid");
         assertThat(members(second, "groups", "reason")).containsExactly("too old");
         assertThat(second).doesNotContainKey("nextCursor");
+        assertThat(members(first, "groups", "failures")).containsExactly(Map.of("rejected", 1));
         var invalid = members(call("GET /queues/dead/messages?reason=invalid"), "messages", "id");
 
         var redrive = call("POST /queues/dead/redrive", "{'reason': 'too old'}");
@@ -601,8 +664,8 @@ final class RestApiTest {
         return object;
     }
 
-    private static int status(String request) throws Exception {
-        return send(request, new byte[0]).statusCode();
+    private static int status(String request, String... headers) throws Exception {
+        return send(request, new byte[0], headers).statusCode();
     }
 
     private static HttpResponse<byte[]> send(String request, byte[] body, String... headers) throws Exception {

@@ -5,7 +5,9 @@ import static io.quorummq.queues.SharedTenantNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.queues.SharedTenantNode.Jms;
+import io.quorummq.rest.action.NativeRequests;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +21,60 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the management of a tenant's dead letters, clients and definitions, and the deletion of a tenant. */
 @Tag("slow")
 final class TenantManagementTest extends SharedNodeTestBase {
+    private static final String NATIVE = " " + NativeRequests.MARK + "=1";
+
+    @Test
+    void previewShowsThePausesOfTheChangedRetryPolicy() {
+        var user = shared.tenant("");
+        user.call("CreateQueue queueName=jobs retryDelayMillis=1000 retryJitter=0" + NATIVE);
+        var revision = user.call("GetQueueAttributes queueName=jobs" + NATIVE).text("revision");
+        var change =
+                " queueName=jobs retryMultiplier=2 maxRetryDelayMillis=4400 retryJitter=0.25 maxReceiveCount=4 ifRevision="
+                        + revision + NATIVE;
+
+        var preview =
+                new ResponseRow(user.call("PreviewQueueAttributes" + change).object("effectiveRetryPolicy"));
+        user.call("SetQueueAttributes" + change);
+
+        assertThat(preview.rows("pauses"))
+                .extracting(pause -> pause.number("minMillis") + "-" + pause.number("maxMillis"))
+                .containsExactly("750-1250", "1500-2500", "3000-4400");
+        assertThat(user.call("GetQueueAttributes queueName=jobs" + NATIVE).object("effectiveRetryPolicy"))
+                .isEqualTo(preview.members());
+        assertThat(user.outcome("PreviewQueueAttributes" + change)).isEqualTo("4000/10110");
+        assertThat(user.outcome("RemoveQueue queueName=jobs ifRevision=" + revision))
+                .isEqualTo("4000/10110");
+        assertThat(user.call("GetQueueAttributes queueName=jobs").members()).doesNotContainKey("revision");
+    }
+
+    @Test
+    void oneRequestChangesASubscriptionAndRemovesItsTags() {
+        var user = shared.tenant("");
+        var names = " topicName=news subscriptionName=copy";
+        List.of(
+                        "CreateQueue queueName=old",
+                        "CreateQueue queueName=new",
+                        "CreateTopic topicName=news",
+                        "Subscribe protocol=queue endpoint=old filterTag=eu" + names)
+                .forEach(user::call);
+        var revision = user.list("DescribeSubscriptions" + NATIVE, "subscriptionList", "revision")
+                .getFirst();
+
+        user.call("SetSubscriptionAttributes endpoint=new clearFilterTags=1 ifRevision=" + revision + names + NATIVE);
+
+        assertThat(user.call("GetSubscriptionAttributes" + names).members())
+                .containsEntry("endpoint", "new")
+                .containsEntry("filterTag", List.of());
+        var consumer = shared.user(user.tenant, "--consume=new");
+        var queue = consumer.call("DescribeQueues queueName=new withDependents=1")
+                .rows("queueList")
+                .getFirst();
+        assertThat(queue.rows("subscriptionList"))
+                .as("subscriptions to hidden topics")
+                .isEmpty();
+        assertThat(queue.number("subscriptionCount")).isOne();
+    }
+
     @Test
     void deadLettersStayWithTheirTenant() throws Exception {
         var owner = shared.tenant("");

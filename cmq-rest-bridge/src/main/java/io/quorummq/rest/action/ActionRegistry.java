@@ -33,6 +33,7 @@ import io.quorummq.rest.action.management.PurgeQueue;
 import io.quorummq.rest.action.management.PutMessage;
 import io.quorummq.rest.action.management.ReadMessageBody;
 import io.quorummq.rest.action.management.RemoveQueue;
+import io.quorummq.rest.action.management.RemoveTopic;
 import io.quorummq.rest.action.management.RescheduleMessage;
 import io.quorummq.rest.action.management.ResumeQueue;
 import io.quorummq.rest.action.management.RetryQuarantined;
@@ -137,6 +138,7 @@ public final class ActionRegistry {
             new DeclareQueue(),
             new DeclareTopic(),
             new RemoveQueue(),
+            new RemoveTopic(),
             new CreateTenant(),
             new SetTenantAttributes(),
             new DeleteTenant(),

@@ -3,6 +3,7 @@ package io.quorummq.rest.action;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Page;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.topic.SubscriptionName;
@@ -71,6 +72,11 @@ public final class RequestParams {
         return flag("allowPartial").orElse(0) == 1;
     }
 
+    /** Returns the condition of a change or a deletion. */
+    public Precondition precondition() {
+        return new Precondition(texts(Precondition.PARAMETER));
+    }
+
     /** Returns all parameters as received, for verifying the signature. */
     public Map<String, String> all() {
         return values;
@@ -111,7 +117,12 @@ public final class RequestParams {
 
     /** Returns the required topic name. CMQ's documentation also spells this parameter with a capital letter. */
     public TopicName topicName() {
-        return new TopicName(text("topicName").or(() -> text("TopicName")).orElseGet(() -> required("topicName")));
+        return new TopicName(topicText());
+    }
+
+    /** Works like {@link #topicName}, but accepts any name. */
+    public String topicText() {
+        return text("topicName").or(() -> text("TopicName")).orElseGet(() -> required("topicName"));
     }
 
     /**

@@ -4,20 +4,39 @@ package io.quorummq.rest.action;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Names the action for a request that selects messages. A leader of release 0.5.0 ignores parameters that it does not know, and so
- * would delete or move more messages than were selected. It rejects the name of a request that has such a parameter.
+ * Names the action for a request that selects messages or has a precondition. A leader of release 0.5.0 ignores parameters that it does
+ * not know, and so would change or delete more than was requested. It rejects the name of a request that has such a parameter.
  */
 public final class SelectionActions {
-    /** The other name of each action. */
-    static final Map<String, String> ALIASES = Map.of(
+    private static final Map<String, String> SELECTING = Map.of(
             "BrowseMessages", "SearchMessages",
             "MoveMessages", "MoveSelectedMessages",
             "DiscardMessages", "DiscardSelectedMessages");
 
-    private static final Pattern NEWER =
-            Pattern.compile("text|fromMillis|untilMillis|cursor|msgBody|properties|removeProperty.*");
+    private static final Set<String> CONDITIONAL = Set.of(
+            "SetQueueAttributes",
+            "PreviewQueueAttributes",
+            "DeleteQueue",
+            "RemoveQueue",
+            "SetTopicAttributes",
+            "DeleteTopic",
+            "SetSubscriptionAttributes",
+            "ClearSubscriptionFilterTags",
+            "Unsubscribe",
+            "SetTenantAttributes",
+            "DeleteTenant");
+
+    /** The other name of each action. */
+    static final Map<String, String> ALIASES = Stream.concat(
+                    SELECTING.entrySet().stream(), CONDITIONAL.stream().map(action -> Map.entry(action, action + "V2")))
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+
+    private static final Pattern NEWER = Pattern.compile(
+            "text|fromMillis|untilMillis|cursor|msgBody|properties|removeProperty.*|ifRevision.*|clearFilterTags");
 
     private SelectionActions() {}
 

@@ -41,6 +41,7 @@ public final class ActionErrors {
         var type = typeOf(error, details.kind());
         var summary = switch (type) {
             case INTERNAL_ERROR -> "The node failed to process the request";
+            case PRECONDITION_FAILED -> "The settings have changed";
             case OUTCOME_UNKNOWN -> "The request was interrupted";
             case UNAVAILABLE ->
                 error == CmqError.UNKNOWN_ACTION
@@ -106,7 +107,11 @@ public final class ActionErrors {
     private static ProblemType typeOfCode(int code, ErrorKind kind) {
         return switch (code) {
             case 4000, 4510 ->
-                kind == ErrorKind.MESSAGE_NOT_FOUND ? ProblemType.NOT_FOUND : ProblemType.INVALID_REQUEST;
+                switch (kind) {
+                    case MESSAGE_NOT_FOUND -> ProblemType.NOT_FOUND;
+                    case REVISION_MISMATCH -> ProblemType.PRECONDITION_FAILED;
+                    default -> ProblemType.INVALID_REQUEST;
+                };
             case 4100 -> ProblemType.UNAUTHENTICATED;
             case 4400, 4470 -> ProblemType.TOO_LARGE;
             case 4410 -> ProblemType.STORAGE_FULL;

@@ -47,7 +47,8 @@ public final class DeadLetterResource {
             text("reason").required(),
             integer("count").required(),
             integer("firstMillis").required(),
-            integer("lastMillis").required());
+            integer("lastMillis").required(),
+            freeObject("failures"));
 
     static final Schema GROUP_PAGE = Schema.of(
             objects("groups", GROUP).as("groupList").required(),

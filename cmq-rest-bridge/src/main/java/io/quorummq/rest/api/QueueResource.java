@@ -40,7 +40,13 @@ public final class QueueResource {
             integer("maxRetryDelayMillis").required(),
             number("retryJitter").required(),
             text("deadLetterQueue"),
-            texts("setByQueue").required());
+            texts("setByQueue").required(),
+            objects(
+                            "pauses",
+                            Schema.of(
+                                    integer("minMillis").required(),
+                                    integer("maxMillis").required()))
+                    .required());
 
     static final Schema QUEUE = SUMMARY.and(AttributeSchemas.QUEUE)
             .and(

@@ -21,10 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -37,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RestApi {
     public static final String ROOT = "/api/v1";
-
-    private static final Pattern SEND_PATH = Pattern.compile("/(?:messages|batch-send|batch-publish)/?$");
 
     private static final String OPENAPI = ROOT + "/openapi.json";
 
@@ -178,17 +174,6 @@ public final class RestApi {
                         + Problem.shown(coding) + ", allowed: chunked)");
             }
         }
-        var condition = headers.get(HttpHeader.IF_MATCH);
-        if (condition != null && !condition.equals("*") && !isSend(request)) {
-            throw ProblemType.PRECONDITION_FAILED.because(
-                    "No resource has an entity tag (If-Match: " + Problem.shown(condition) + ", allowed: *)");
-        }
-    }
-
-    /** A send overwrites nothing, and gateways pass on the {@code If-Match} of the request that they enqueue. */
-    private static boolean isSend(Request request) {
-        return HttpMethod.POST.is(request.getMethod())
-                && SEND_PATH.matcher(request.getHttpURI().getPath()).find();
     }
 
     /** Prepares an admitted request, whose body has arrived, for the resources. */

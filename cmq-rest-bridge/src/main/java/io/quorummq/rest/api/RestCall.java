@@ -4,8 +4,12 @@ package io.quorummq.rest.api;
 import static io.quorummq.rest.api.Field.text;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.Precondition;
+import io.quorummq.core.Revision;
 import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.action.SelectionActions;
 import io.quorummq.rest.request.AuthenticatedRequest;
 import io.quorummq.rest.request.RequestRouter;
@@ -24,6 +28,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +140,11 @@ final class RestCall {
                 call.parameters.put(parameter, path.getFirst(name));
             }
         });
+        var revisions = EntityTags.required(call.request);
+        for (var i = 0; i < revisions.size(); i++) {
+            call.parameters.put(Precondition.PARAMETER + "." + i, revisions.get(i));
+        }
+        call.parameters.rename(Precondition.PARAMETER, "If-Match");
         call.parameters.expect(query, members);
         call.parameters.addQuery(query, RequestTarget.query(call.request.getHttpURI()));
         return call;
@@ -207,8 +217,23 @@ final class RestCall {
             String action, Predicate<Reply> isAccepted, Function<Map<String, Object>, Response> response) {
         return execute(action)
                 .thenApply(reply -> reply.outcome() == CmqError.SUCCESS || isAccepted.test(reply)
-                        ? response.apply(reply.members())
+                        ? tagged(reply.members(), () -> response.apply(reply.members()))
                         : respond(problemOf(reply)));
+    }
+
+    /** Responds with the entity tag of the object that the members describe, if it has one. */
+    Response tagged(Map<String, Object> object, Supplier<Response> response) {
+        // The action of a change has checked the precondition itself.
+        var isRead = HttpMethod.GET.is(request.getMethod()) || HttpMethod.HEAD.is(request.getMethod());
+        if (isRead && object.get(RevisionMember.NAME) instanceof String revision) {
+            try {
+                new Precondition(EntityTags.required(request)).check(new Revision(revision));
+            } catch (CmqException mismatch) {
+                return respond(problemOf(Reply.error(mismatch)));
+            }
+        }
+        EntityTags.write(object, responseHeaders);
+        return response.get();
     }
 
     Problem problemOf(Reply error) {

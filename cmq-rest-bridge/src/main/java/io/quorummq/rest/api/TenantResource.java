@@ -50,7 +50,9 @@ public final class TenantResource {
         var call = RestCall.ofCluster(context, Paging.QUERY, Schema.NONE, Schema.NONE);
         var selection = Paging.Selection.of(call);
         call.parameters().put(Pagination.AFTER, selection.after());
-        return describe(call, all -> RestCall.json(HttpStatus.OK_200, selection.page("tenants", all)));
+        return describe(
+                call,
+                all -> RestCall.json(HttpStatus.OK_200, selection.page("tenants", all.map(TenantResource::select))));
     }
 
     @PUT
@@ -67,9 +69,9 @@ public final class TenantResource {
         var name = call.required("tenantName");
         return describe(
                 call.byDefault("searchWord", name),
-                all -> all.filter(tenant -> name.equals(tenant.get("name")))
+                all -> all.filter(tenant -> name.equals(tenant.get("tenantName")))
                         .findAny()
-                        .map(tenant -> RestCall.json(HttpStatus.OK_200, tenant))
+                        .map(tenant -> call.tagged(tenant, () -> RestCall.json(HttpStatus.OK_200, select(tenant))))
                         .orElseGet(() -> call.respond(notFound(name))));
     }
 
@@ -91,21 +93,22 @@ public final class TenantResource {
             RestCall call, Function<Stream<Map<String, Object>>, Response> response) {
         call.parameters().put("limit", "1000");
         return call.perform(
-                "DescribeTenants",
-                reply -> response.apply(JsonValues.objects(reply, "tenantList").stream()
-                        .map(tenant -> {
-                            var members = new HashMap<>(tenant);
-                            if (members.containsKey("messages")) {
-                                members.putIfAbsent("spread", 0);
-                            }
-                            return TENANT.select(members);
-                        })));
+                "DescribeTenants", reply -> response.apply(JsonValues.objects(reply, "tenantList").stream()));
+    }
+
+    private static Map<String, Object> select(Map<String, Object> tenant) {
+        var members = new HashMap<>(tenant);
+        if (members.containsKey("messages")) {
+            members.putIfAbsent("spread", 0);
+        }
+        return TENANT.select(members);
     }
 
     private static CompletionStage<Response> perform(RestCall call, String action, int status) {
         return call.execute(action).thenApply(reply -> {
             if (reply.outcome() == CmqError.SUCCESS) {
-                return Response.status(status).build();
+                return call.tagged(
+                        reply.members(), () -> Response.status(status).build());
             }
             return call.respond(
                     ActionErrors.toSpecificProblem(reply, call.parameters().restNames()));

@@ -50,7 +50,7 @@ final class ActionRoutesTest {
             owner of t: cmq:ModifyTopicAttribute tdmq:ClearCmqSubscriptionFilterTags tdmq:CreateCmqSubscribe
             owner of t: tdmq:CreateCmqTopic tdmq:DeleteCmqSubscribe tdmq:DeleteCmqTopic tdmq:DescribeCmqSubscriptionDetail
             owner of t: tdmq:DescribeCmqTopicDetail tdmq:ModifyCmqSubscriptionAttribute tdmq:ModifyCmqTopicAttribute
-            owner of t: tdmq:PublishCmqMsg DescribeSubscriptions RetrySubscription TailTopic
+            owner of t: tdmq:PublishCmqMsg DescribeSubscriptions RetrySubscription TailTopic DescribeTopics RemoveTopic
             queue dead: ListDeadLetterSourceQueues cmq:DescribeDeadLetterSourceQueues
             queue dead: tdmq:DescribeCmqDeadLetterSourceQueues
             holder of queue q: BrowseMessages DescribeConsumers DescribeQueues DiscardMessages MoveMessages PurgeQueue
@@ -61,7 +61,7 @@ final class ActionRoutesTest {
             holder of queue q: DescribeHistory TailQueue CancelMessage RescheduleMessage ExportMessages ImportMessages
             home: DescribeAddressSettings DescribeDefaults
             holder of move 7: CancelMove DescribeMoves
-            all shards: DescribeConnections DescribeDeadLetters DescribeOverview DescribeTopics ListQueue ListTopic
+            all shards: DescribeConnections DescribeDeadLetters DescribeOverview ListQueue ListTopic
             all shards: cmq:DescribeQueueDetail cmq:DescribeTopicDetail tdmq:DescribeCmqQueues tdmq:DescribeCmqTopics
             home: CreateTenant DeleteTenant DescribeTenants SetTenantAttributes
             """;
@@ -98,6 +98,7 @@ final class ActionRoutesTest {
             DeclareQueue,                       address,         t,     owner of t
             DescribeQueues,                     topicName,       t,     owner of t
             DescribeQueues,                     searchWord,      q,     all shards
+            DescribeTopics,                     searchWord,      t,     all shards
             DescribeSubscriptions,              failing,         1,     all shards
             DescribeHistory,                    allowPartial,    1,     all shards
             DescribeAddressSettings,            address,         q,     owner of q

@@ -21,6 +21,10 @@ final class SelectionActionsTest {
         "MoveMessages, msgBody, a, true",
         "BrowseMessages, state, delayed, false",
         "BrowseMessages, state, all, true",
+        "SetQueueAttributes, ifRevision, a, true",
+        "DeleteTenant, ifRevision.0, a, true",
+        "SetSubscriptionAttributes, clearFilterTags, 1, true",
+        "SetSubscriptionAttributes, filterTag.0, a, false",
         "SendMessage, msgBody, a, false"
     })
     void requestThatTheLastReleaseWouldMisreadHasAnotherName(

@@ -97,7 +97,8 @@ final class InMemoryTopics implements TopicBroker {
     }
 
     @Override
-    public synchronized CompletionStage<Void> delete(Topic topic) {
+    public synchronized CompletionStage<Void> deleteTopic(String address) {
+        var topic = find(new TopicName(address)).orElseThrow();
         if (!subscriptions(topic).isEmpty()) {
             throw CmqError.TOPIC_HAS_SUBSCRIPTIONS.because("topicName", topic.name());
         }

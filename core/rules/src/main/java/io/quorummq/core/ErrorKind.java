@@ -14,8 +14,6 @@ public enum ErrorKind {
     UNAVAILABLE,
     /** A role cannot be given to a user. */
     INVALID_ROLE,
-    /** The user no longer has the revision that the change expects. */
-    USER_CHANGED,
     /** The leader was lost while it had the request, so the outcome is unknown. */
     LEADER_LOST,
     DISK_FULL,
@@ -27,7 +25,9 @@ public enum ErrorKind {
     /** The tenant cannot be deleted, because it has credentials, queues, topics or messages. */
     TENANT_IN_USE,
     /** A range of the tenant's names can move only after the tenant has been spread. */
-    TENANT_NOT_SPREAD;
+    TENANT_NOT_SPREAD,
+    /** The settings have changed since the caller read them, so the request's {@link Precondition} does not hold. */
+    REVISION_MISMATCH;
 
     /** Returns the kind with this name, or {@link #OTHER} for one that this version does not have. */
     public static ErrorKind named(String name) {

@@ -8,6 +8,7 @@ import io.quorummq.cli.option.Units;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.json.Json;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.api.AttributeSchemas;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -55,8 +56,9 @@ public final class AttributePrinter {
      *
      * @param isNone tests whether the named attribute has a numeric value that means "none"
      */
-    public static void print(
-            Terminal terminal, PrintWriter out, Map<String, Object> members, Predicate<String> isNone) {
+    public static void print(Terminal terminal, PrintWriter out, Map<String, Object> reply, Predicate<String> isNone) {
+        var members = new LinkedHashMap<>(reply);
+        members.remove(RevisionMember.NAME);
         if (!terminal.isPresent()) {
             print(out, members, isNone);
             return;

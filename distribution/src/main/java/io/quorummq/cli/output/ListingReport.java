@@ -3,6 +3,7 @@ package io.quorummq.cli.output;
 
 import static io.quorummq.cli.output.TableColumn.age;
 import static io.quorummq.cli.output.TableColumn.count;
+import static io.quorummq.cli.output.TableColumn.counts;
 import static io.quorummq.cli.output.TableColumn.rate;
 import static io.quorummq.cli.output.TableColumn.text;
 
@@ -87,7 +88,8 @@ public record ListingReport(PagedListAction listing, List<TableColumn> columns) 
                     count("COUNT", "count"),
                     age("OLDEST", "firstMillis"),
                     age("NEWEST", "lastMillis"),
-                    text("REASON", "reason")));
+                    text("REASON", "reason"),
+                    counts("FAILURES", "failures")));
     public static final ListingReport MOVES = new ListingReport(
             PagedListAction.MOVES,
             List.of(
@@ -125,6 +127,6 @@ public record ListingReport(PagedListAction listing, List<TableColumn> columns) 
         for (var row : rows) {
             cells.add(shown.stream().map(column -> column.cell(row, nowMillis)).toList());
         }
-        return new TextTable(cells).lines(index -> shown.get(index).kind() != TableColumn.Kind.TEXT);
+        return new TextTable(cells).lines(index -> shown.get(index).isAlignedRight());
     }
 }

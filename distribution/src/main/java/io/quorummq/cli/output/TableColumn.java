@@ -3,6 +3,7 @@ package io.quorummq.cli.output;
 
 import io.quorummq.cmqclient.ResponseRow;
 import java.time.Duration;
+import java.util.stream.Collectors;
 
 /** A column of a table that the CLI prints, which shows one JSON member of each row under a heading. */
 public record TableColumn(String heading, String member, Kind kind) {
@@ -20,6 +21,10 @@ public record TableColumn(String heading, String member, Kind kind) {
         return new TableColumn(heading, member, Kind.OPTIONAL);
     }
 
+    static TableColumn counts(String heading, String member) {
+        return new TableColumn(heading, member, Kind.COUNTS);
+    }
+
     static TableColumn unlessZero(String heading, String member) {
         return new TableColumn(heading, member, Kind.UNLESS_ZERO);
     }
@@ -32,13 +37,19 @@ public record TableColumn(String heading, String member, Kind kind) {
         return new TableColumn(heading, member, Kind.RATE);
     }
 
+    boolean isAlignedRight() {
+        return kind != Kind.TEXT && kind != Kind.COUNTS;
+    }
+
     String cell(ResponseRow row, long nowMillis) {
-        var text = row.text(member);
+        var text = kind == Kind.COUNTS
+                ? row.object(member).entrySet().stream().map(String::valueOf).collect(Collectors.joining(","))
+                : row.text(member);
         if (text.isEmpty()) {
             return UNKNOWN;
         }
         return switch (kind) {
-            case TEXT, COUNT, RATE, OPTIONAL, UNLESS_ZERO -> Terminal.printable(text);
+            case TEXT, COUNT, COUNTS, RATE, OPTIONAL, UNLESS_ZERO -> Terminal.printable(text);
             case AGE ->
                 row.number(member) == 0
                         ? UNKNOWN
@@ -50,6 +61,8 @@ public record TableColumn(String heading, String member, Kind kind) {
     public enum Kind {
         TEXT,
         COUNT,
+        /** An object with a count for each name. */
+        COUNTS,
         AGE,
         RATE,
         OPTIONAL,

@@ -60,12 +60,15 @@ public final class DescribeDeadLetters implements Action {
     }
 
     private static ResponseBuilder members(DeadLetterGroup group) {
+        var failures = new ResponseBuilder();
+        group.failures().forEach((kind, count) -> failures.put(kind.label(), count));
         return new ResponseBuilder()
                 .put("queueName", group.queue())
                 .cause(group.cause())
                 .put("count", group.count())
                 .put("firstMillis", group.first())
-                .put("lastMillis", group.last());
+                .put("lastMillis", group.last())
+                .put("failures", failures.map());
     }
 
     @Override

@@ -57,10 +57,14 @@ public final class DescribeQueues implements Action {
         var configured = ListRequest.configuredNames(params, inventory);
         var withBalance = params.flag("withBalance").orElse(0) == 1;
         var withSize = params.flag("withSize").orElse(0) == 1;
+        var withDependents = name.isPresent() && params.flag("withDependents").orElse(0) == 1;
         return listing.response("queueList", page, queue -> {
                     var members = allowed.ofQueue(members(queue), queue.name());
                     if (withBalance) {
                         inventory.balance(queue.name()).ifPresent(balance -> members.put("balance", members(balance)));
+                    }
+                    if (withDependents) {
+                        DependentMembers.add(queues, queue.name(), members);
                     }
                     if (withSize) {
                         inventory.storedBytes(queue.name()).ifPresent(bytes -> members.put("storedBytes", bytes));

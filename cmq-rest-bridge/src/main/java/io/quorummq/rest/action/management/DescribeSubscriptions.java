@@ -12,6 +12,7 @@ import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.ListMerger;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.action.Route;
 import io.quorummq.rest.action.subscription.GetSubscriptionAttributes;
 import java.util.Comparator;
@@ -51,7 +52,7 @@ public final class DescribeSubscriptions implements Action {
                         all,
                         one -> searchText(topics, one),
                         one -> allowed.of(
-                                members(topics, one),
+                                members(queues, one),
                                 AllowedMember.CHANGE,
                                 rights -> topics.controls(one)
                                         && rights.onTopic(one.topic().value()).contains(Permission.RECEIVE)))
@@ -77,10 +78,11 @@ public final class DescribeSubscriptions implements Action {
                 subscription.owner().map(SubscriptionOwner::id).orElse(""));
     }
 
-    private static ResponseBuilder members(CmqTopicService topics, Subscription subscription) {
+    private static ResponseBuilder members(CmqQueueService queues, Subscription subscription) {
         var members =
                 new ResponseBuilder().put("topicName", subscription.topic().value());
-        GetSubscriptionAttributes.members(topics, subscription).forEach(members::put);
+        GetSubscriptionAttributes.members(queues.topics(), subscription).forEach(members::put);
+        RevisionMember.of(queues, subscription.revision()).forEach(members::put);
         return members;
     }
 

@@ -10,6 +10,7 @@ import io.quorummq.rest.action.Pagination;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.ReplyMerger;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.action.ShardChoice;
 import java.util.List;
 import java.util.TreeMap;
@@ -36,7 +37,7 @@ public final class DescribeTenants implements Action {
                                     .toList(),
                             one -> one.tenant().name().value(),
                             one -> seesUsage
-                                    ? members(one, withShard, unavailable)
+                                    ? members(queues, one, withShard, unavailable)
                                     : new ResponseBuilder()
                                             .put(
                                                     "tenantName",
@@ -47,7 +48,7 @@ public final class DescribeTenants implements Action {
     }
 
     private static ResponseBuilder members(
-            Tenants.TenantStatistics statistics, boolean withShard, List<Integer> unavailable) {
+            CmqQueueService queues, Tenants.TenantStatistics statistics, boolean withShard, List<Integer> unavailable) {
         var members = new ResponseBuilder()
                 .put("tenantName", statistics.tenant().name().value());
         if (withShard) {
@@ -63,6 +64,7 @@ public final class DescribeTenants implements Action {
         statistics.used().forEach((quota, used) -> members.put(quota.noun(), used));
         members.put("throttledTotal", statistics.throttled());
         new TreeMap<>(statistics.tenant().limits()).forEach((quota, limit) -> members.put(quota.parameter(), limit));
+        RevisionMember.of(queues, statistics.tenant().revision()).forEach(members::put);
         return members;
     }
 

@@ -19,8 +19,11 @@ public final class DescribeTopics implements Action {
         var allowed = new AllowedMember(queues, params);
         var inventory = queues.inventory();
         var configured = ListRequest.configuredNames(params, inventory);
+        var topics = params.text("topicName")
+                .map(name -> inventory.topic(name).stream().toList())
+                .orElseGet(inventory::topics);
         return ListRequest.of(params, inventory)
-                .page("topicList", inventory.topics(), TopicSummary::name, topic -> {
+                .page("topicList", topics, TopicSummary::name, topic -> {
                     var members = allowed.ofTopic(members(topic), topic.name());
                     configured.ifPresent(names -> members.flag("configured", names.contains(topic.name())));
                     return members;
@@ -30,7 +33,9 @@ public final class DescribeTopics implements Action {
 
     @Override
     public Route route(RequestParams params) {
-        return ListRequest.merged(params, "topicList", () -> ListMerger.byName("topicName"));
+        return params.text("topicName").isPresent()
+                ? Route.toTopic(params)
+                : ListRequest.merged(params, "topicList", () -> ListMerger.byName("topicName"));
     }
 
     private static ResponseBuilder members(TopicSummary topic) {

@@ -14,7 +14,9 @@ public final class RemoveQueue implements Action {
 
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.remove(params.required("queueName")).thenApply(removed -> Reply.done());
+        return queues.onlyIf(params.precondition())
+                .remove(params.required("queueName"))
+                .thenApply(removed -> Reply.done());
     }
 
     @Override

@@ -14,7 +14,9 @@ import java.util.concurrent.CompletionStage;
 public final class DeleteQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.delete(params.queueName("queueName")).thenApply(deleted -> Reply.done());
+        return queues.onlyIf(params.precondition())
+                .delete(params.queueName("queueName"))
+                .thenApply(deleted -> Reply.done());
     }
 
     @Override

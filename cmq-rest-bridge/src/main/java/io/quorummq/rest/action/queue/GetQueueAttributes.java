@@ -10,6 +10,7 @@ import io.quorummq.rest.action.DeadLetterMembers;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.RetryPolicyMembers;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.action.Route;
 import java.time.Instant;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class GetQueueAttributes implements Action {
             RetryPolicyMembers.of(queues, queue.queue().name().value())
                     .ifPresent(policy -> members.put(RetryPolicyMembers.NAME, policy));
         }
+        members.putAll(RevisionMember.of(queues, queue.revision()));
         members.put("createUin", 0);
         members.put("tags", List.of());
         return CompletableFuture.completedStage(Reply.of(members));

@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RetryPolicyMembers;
 import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
@@ -16,11 +17,15 @@ import java.util.concurrent.CompletionStage;
 public final class PreviewQueueAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var current = queues.getExact(params.queueName("queueName"));
+        var current = queues.onlyIf(params.precondition()).getExact(params.queueName("queueName"));
         return current.preview(AttributeParams.changes(params, current.queue().attributes()))
                 .thenApply(preview -> {
                     var members = AttributeParams.members(preview.queue());
                     members.put("tooOldMsgNum", preview.tooOld());
+                    if (queues.isNativeRequest()) {
+                        RetryPolicyMembers.preview(queues, preview.queue().queue())
+                                .ifPresent(policy -> members.put(RetryPolicyMembers.NAME, policy));
+                    }
                     return Reply.of(members);
                 });
     }

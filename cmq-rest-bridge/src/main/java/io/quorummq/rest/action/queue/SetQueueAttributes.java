@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
@@ -14,9 +15,13 @@ import java.util.concurrent.CompletionStage;
 public final class SetQueueAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        var current = queues.getExact(params.queueName("queueName"));
+        var current = queues.onlyIf(params.precondition()).getExact(params.queueName("queueName"));
         return current.setFrom(attributes -> AttributeParams.changes(params, attributes))
-                .thenApply(queue -> Reply.of(AttributeParams.members(queue)));
+                .thenApply(queue -> {
+                    var members = AttributeParams.members(queue);
+                    members.putAll(RevisionMember.of(queues, queue.revision()));
+                    return Reply.of(members);
+                });
     }
 
     @Override

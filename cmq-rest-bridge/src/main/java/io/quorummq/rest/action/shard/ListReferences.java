@@ -5,6 +5,8 @@ import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.CmqQueueService;
 import io.quorummq.core.remote.QueueReference;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.TopicName;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
@@ -50,6 +52,10 @@ public final class ListReferences implements Action {
         members.put("referrer", reference.referrer());
         members.put("referrerId", reference.referrerId());
         reference.isVisible().ifPresent(visible -> members.put("visible", visible.toString()));
+        reference.subscriber().ifPresent(subscriber -> {
+            members.put("topicName", subscriber.topic().value());
+            members.put("subscriptionName", subscriber.name().value());
+        });
         return members;
     }
 
@@ -61,7 +67,11 @@ public final class ListReferences implements Action {
                         new QueueName(tenant, String.valueOf(reference.get("queueName"))),
                         String.valueOf(reference.get("referrer")),
                         String.valueOf(reference.get("referrerId")),
-                        Optional.ofNullable(reference.get("visible")).map("true"::equals)))
+                        Optional.ofNullable(reference.get("visible")).map("true"::equals),
+                        Optional.ofNullable(reference.get("topicName"))
+                                .map(topic -> new QueueReference.Subscriber(
+                                        new TopicName(tenant, topic.toString()),
+                                        new SubscriptionName(String.valueOf(reference.get("subscriptionName")))))))
                 .toList();
     }
 

@@ -7,6 +7,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.action.Route;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -16,14 +17,15 @@ import java.util.function.UnaryOperator;
 public final class ClearSubscriptionFilterTags implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.topics()
+        return queues.onlyIf(params.precondition())
+                .topics()
                 .change(
                         params.topicName(),
                         params.subscriptionName(),
                         UnaryOperator.identity(),
-                        filter -> filter instanceof SubscriptionFilter.ByTags ? SubscriptionFilter.ALL : filter,
+                        SubscriptionFilter::withoutTags,
                         Optional.empty())
-                .thenApply(changed -> Reply.done());
+                .thenApply(changed -> Reply.of(RevisionMember.of(queues, changed.revision())));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.action.Route;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,6 +26,7 @@ public final class GetSubscriptionAttributes implements Action {
         members.put("topicName", topic.name().value());
         members.put("topicOwner", topic.owner());
         members.putAll(members(topics, subscription));
+        members.putAll(RevisionMember.of(queues, subscription.revision()));
         return CompletableFuture.completedStage(Reply.of(members));
     }
 

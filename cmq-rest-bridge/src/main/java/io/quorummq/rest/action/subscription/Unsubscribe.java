@@ -13,7 +13,8 @@ import java.util.concurrent.CompletionStage;
 public final class Unsubscribe implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.topics()
+        return queues.onlyIf(params.precondition())
+                .topics()
                 .unsubscribe(params.topicName(), params.subscriptionName())
                 .thenApply(ended -> Reply.done());
     }

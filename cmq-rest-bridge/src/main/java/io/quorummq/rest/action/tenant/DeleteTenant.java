@@ -13,7 +13,9 @@ import java.util.concurrent.CompletionStage;
 public final class DeleteTenant implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.tenantDirectory().delete(TenantParams.name(params)).thenApply(done -> Reply.done());
+        return queues.tenantDirectory()
+                .delete(TenantParams.name(params), params.precondition())
+                .thenApply(done -> Reply.done());
     }
 
     @Override

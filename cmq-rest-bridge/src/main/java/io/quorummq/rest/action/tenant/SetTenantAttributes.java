@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.action.ShardChoice;
 import java.util.concurrent.CompletionStage;
 
@@ -20,10 +21,12 @@ public final class SetTenantAttributes implements Action {
         var name = TenantParams.name(params);
         var limits = TenantParams.limits(params);
         var spread = params.within("spread", 0, 1);
-        var changed = spread.isEmpty()
-                ? tenants.limit(name, limits)
-                : tenants.spread(name, spread.getAsLong() == 1).thenCompose(done -> tenants.limit(name, limits));
-        return changed.thenApply(done -> Reply.done());
+        var precondition = params.precondition();
+        return tenants.change(name, now -> {
+                    precondition.check(now.revision());
+                    return (spread.isEmpty() ? now : now.allowingSpread(spread.getAsLong() == 1)).with(limits);
+                })
+                .thenApply(changed -> Reply.of(RevisionMember.of(queues, changed.revision())));
     }
 
     @Override

@@ -13,7 +13,12 @@ import java.util.concurrent.CompletionStage;
 public final class DeleteTopic implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.topics().delete(params.topicName()).thenApply(deleted -> Reply.done());
+        var conditional = queues.onlyIf(params.precondition());
+        // REST and the commands keep this action's name, because a leader of release 0.5.0 lacks RemoveTopic.
+        var deletion = queues.isNativeRequest() && !queues.limits().strictNames()
+                ? conditional.removeTopic(params.topicText())
+                : conditional.topics().delete(params.topicName());
+        return deletion.thenApply(deleted -> Reply.done());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.action.Route;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class GetTopicAttributes implements Action {
         members.put("msgCount", topics.count(topic));
         members.put("createTime", topic.created().getEpochSecond());
         members.put("lastModifyTime", topic.modified().getEpochSecond());
+        members.putAll(RevisionMember.of(queues, topic.revision()));
         members.put("qps", REQUESTS_PER_SECOND);
         members.put("createUin", 0);
         members.put("tags", List.of());

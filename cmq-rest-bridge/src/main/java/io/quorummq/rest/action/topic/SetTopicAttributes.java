@@ -6,6 +6,7 @@ import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.RevisionMember;
 import io.quorummq.rest.action.Route;
 import java.util.concurrent.CompletionStage;
 
@@ -13,9 +14,10 @@ import java.util.concurrent.CompletionStage;
 public final class SetTopicAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
-        return queues.topics()
+        return queues.onlyIf(params.precondition())
+                .topics()
                 .set(params.topicName(), params.integer("maxMsgSize"), params.flag("trace"))
-                .thenApply(topic -> Reply.done());
+                .thenApply(topic -> Reply.of(RevisionMember.of(queues, topic.revision())));
     }
 
     @Override

@@ -2,9 +2,8 @@
 package io.quorummq.core.credential;
 
 import io.quorummq.core.CmqException;
-import io.quorummq.core.Digests;
+import io.quorummq.core.Revision;
 import io.quorummq.core.tenant.TenantName;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.Collections;
@@ -45,7 +44,7 @@ public record Credential(
     private static final String SIGNING_PREFIX = "AKID";
     private static final String GENERATED = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
     private static final int GENERATED_CHARACTERS = 32;
-    private static final int REVISION_CHARACTERS = 16;
+
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,127}");
     /** Allows only visible ASCII characters, which no protocol's string normalization changes. */
     private static final Pattern KEY = Pattern.compile("[\\x21-\\x7e]{1,256}");
@@ -217,8 +216,7 @@ public record Credential(
 
     /** Returns a text that changes with the roles and the target, and says nothing about the keys. */
     public String revision() {
-        var settings = String.join(",", roles) + ' ' + near().orElse("");
-        return Digests.sha256Hex(settings.getBytes(StandardCharsets.UTF_8)).substring(0, REVISION_CHARACTERS);
+        return Revision.of(roles, near()).value();
     }
 
     /** Returns the valid keys, newest first. */

@@ -42,8 +42,23 @@ public interface Inventory {
         return Optional.empty();
     }
 
+    /** Returns the retry policy that a queue would have without attributes of its own. */
+    default Optional<QueueRetryPolicy> configuredRetryPolicy(String queue) {
+        return Optional.empty();
+    }
+
+    /** Returns the number of unreadable messages in one of the {@link #queues}. */
+    default Optional<Integer> quarantined(String queue) {
+        return Optional.empty();
+    }
+
     /** Returns the topics ordered by name. */
     List<TopicSummary> topics();
+
+    /** Returns the one of the {@link #topics} that has exactly this name. */
+    default Optional<TopicSummary> topic(String name) {
+        return topics().stream().filter(topic -> topic.name().equals(name)).findAny();
+    }
 
     /** Returns the connections of all protocols except CMQ's, oldest first. */
     List<ConnectionSummary> connections();

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.management;
 
+import io.quorummq.core.Precondition;
 import io.quorummq.core.message.DeadLetter;
+import io.quorummq.core.message.DeliveryFailure;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.remote.RemoteQueues;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -110,16 +113,27 @@ public interface QueueManagement {
     /** Works like {@link #tailQueue} for the messages that are published to a topic, which the caller has looked up. */
     CompletableFuture<TailPage> tailTopic(String topic, TailRequest request);
 
-    /** Deletes a queue that is not visible to CMQ actions. */
-    CompletionStage<Void> remove(String queue);
+    /** Deletes a queue that is not visible to CMQ actions, and therefore has no revision. */
+    CompletionStage<Void> remove(String queue, Precondition precondition);
+
+    /** Returns the address of a topic that the caller may delete. Fails with 4440/10600 if there is no such topic. */
+    String removableTopic(String topic);
 
     /** The client of a consumer that was closed, and whether it lost its whole connection. */
     record ClosedConsumer(Inventory.ClientInfo peer, boolean isConnectionClosed) {}
 
     /**
      * The dead letters in one queue that have the same cause, with the times of the first and the last in milliseconds.
+     *
+     * @param failures how many of them have each kind of last failure
      */
-    record DeadLetterGroup(String queue, DeadLetter cause, long count, long first, long last) {}
+    record DeadLetterGroup(
+            String queue,
+            DeadLetter cause,
+            long count,
+            long first,
+            long last,
+            Map<DeliveryFailure.Kind, Long> failures) {}
 
     /** The groups of dead letters, largest first. */
     record DeadLetterGroups(List<DeadLetterGroup> groups, boolean isCounting) {}

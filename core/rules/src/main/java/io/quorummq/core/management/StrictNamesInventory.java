@@ -58,12 +58,31 @@ public record StrictNamesInventory(Inventory all) implements Inventory {
     }
 
     @Override
+    public Optional<QueueRetryPolicy> configuredRetryPolicy(String queue) {
+        return all.configuredRetryPolicy(queue);
+    }
+
+    @Override
+    public Optional<Integer> quarantined(String queue) {
+        return all.quarantined(queue);
+    }
+
+    @Override
     public List<TopicSummary> topics() {
         return all.topics().stream()
-                .map(topic -> NameRules.isCmqName(topic.name())
-                        ? topic
-                        : new TopicSummary(topic.name(), "", topic.subscriptions(), topic.published(), topic.counts()))
+                .map(StrictNamesInventory::withoutExtendedId)
                 .toList();
+    }
+
+    @Override
+    public Optional<TopicSummary> topic(String name) {
+        return all.topic(name).map(StrictNamesInventory::withoutExtendedId);
+    }
+
+    private static TopicSummary withoutExtendedId(TopicSummary topic) {
+        return NameRules.isCmqName(topic.name())
+                ? topic
+                : new TopicSummary(topic.name(), "", topic.subscriptions(), topic.published(), topic.counts());
     }
 
     @Override

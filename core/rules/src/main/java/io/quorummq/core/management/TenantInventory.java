@@ -63,15 +63,34 @@ public record TenantInventory(Inventory byAddress, TenantName tenant) implements
     }
 
     @Override
+    public Optional<QueueRetryPolicy> configuredRetryPolicy(String queue) {
+        return byAddress
+                .configuredRetryPolicy(tenant.addressOf(queue))
+                .or(() -> byAddress.configuredRetryPolicy(queue));
+    }
+
+    @Override
+    public Optional<Integer> quarantined(String queue) {
+        return byAddress.quarantined(tenant.addressOf(queue)).or(() -> byAddress.quarantined(queue));
+    }
+
+    @Override
     public List<TopicSummary> topics() {
-        return byAddress.topics().stream()
-                .map(topic -> new TopicSummary(
-                        tenant.nameOf(topic.name()),
-                        topic.id(),
-                        topic.subscriptions(),
-                        topic.published(),
-                        topic.counts()))
-                .toList();
+        return byAddress.topics().stream().map(this::renamed).toList();
+    }
+
+    @Override
+    public Optional<TopicSummary> topic(String name) {
+        return byAddress
+                .topic(tenant.addressOf(name))
+                .or(() -> byAddress.topic(name))
+                .map(this::renamed)
+                .filter(topic -> topic.name().equals(name));
+    }
+
+    private TopicSummary renamed(TopicSummary topic) {
+        return new TopicSummary(
+                tenant.nameOf(topic.name()), topic.id(), topic.subscriptions(), topic.published(), topic.counts());
     }
 
     @Override

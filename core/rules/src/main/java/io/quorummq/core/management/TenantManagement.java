@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.management;
 
+import io.quorummq.core.Precondition;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroup;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroups;
 import io.quorummq.core.message.DeadLetterEvent;
@@ -153,8 +154,13 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     }
 
     @Override
-    public CompletionStage<Void> remove(String queue) {
-        return byAddress.remove(tenant.addressOf(queue));
+    public CompletionStage<Void> remove(String queue, Precondition precondition) {
+        return byAddress.remove(tenant.addressOf(queue), precondition);
+    }
+
+    @Override
+    public String removableTopic(String topic) {
+        return byAddress.removableTopic(tenant.addressOf(topic));
     }
 
     @Override
@@ -208,7 +214,8 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
                 group.cause().withTenantNames(tenant),
                 group.count(),
                 group.first(),
-                group.last());
+                group.last(),
+                group.failures());
     }
 
     private MessageMove withTenantNames(MessageMove move) {

@@ -5,6 +5,7 @@ import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.Permission;
+import io.quorummq.core.Revision;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A CMQ caller's view of one queue, which validates each call and then passes it to the broker. A call is rejected by
@@ -41,6 +43,17 @@ public final class CmqQueue {
     /** Returns the queue's record as of the start of this call. */
     public QueueRecord queue() {
         return queue;
+    }
+
+    /** Returns the revision of the attributes in {@link #queue}. */
+    public Revision revision() {
+        var attributes = withAckTimeout().queue.attributes();
+        var values = Stream.of(QueueAttribute.values())
+                .filter(attribute ->
+                        !attribute.isOptional() || attributes.optional().containsKey(attribute))
+                .map(attribute -> attribute.parameter() + "=" + attribute.of(attributes))
+                .toList();
+        return Revision.of(queue.id(), values, attributes.deadLetterPolicy());
     }
 
     /** Describes the queue if it is multicast or not named after its address. */
@@ -79,6 +92,7 @@ public final class CmqQueue {
     public CompletionStage<CmqQueue> setFrom(Function<QueueAttributes, AttributeChanges> changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
         return queues.change(broker, queue.name(), now -> {
+                    queues.precondition().check(new CmqQueue(broker, now, queues).revision());
                     var wanted = changes.apply(now.attributes());
                     return wanted.includes(QueueAttribute.ACK_TIMEOUT)
                                     && qualified().isPresent()
@@ -121,6 +135,7 @@ public final class CmqQueue {
     /** Previews {@link #set} without changing anything. Fails in the same cases. */
     public CompletionStage<AttributeChangePreview> preview(AttributeChanges changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
+        queues.precondition().check(revision());
         var after = changed(withAckTimeout().queue, changes);
         return broker.countTooOld(queue, after, AttributeChangePreview.MESSAGES_MAX)
                 .thenApply(tooOld -> new AttributeChangePreview(viewWith(after, true), tooOld));

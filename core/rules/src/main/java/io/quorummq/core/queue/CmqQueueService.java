@@ -7,6 +7,7 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.ListCache;
 import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.MessageMove;
 import io.quorummq.core.management.QueueManagement;
@@ -23,6 +24,7 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.core.topic.CmqTopicService;
+import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicCaller;
 import io.quorummq.core.topic.TopicName;
 import io.quorummq.core.trace.TraceDestination;
@@ -58,6 +60,7 @@ public final class CmqQueueService {
     private final TenantName tenant;
     private final RemoteQueues remote;
     private final boolean isCmqRequest;
+    private final Precondition precondition;
 
     /**
      * Creates the unrestricted view that this process itself uses.
@@ -83,7 +86,8 @@ public final class CmqQueueService {
                 Optional.empty(),
                 TenantName.DEFAULT,
                 RemoteQueues.NONE,
-                true);
+                true,
+                Precondition.NONE);
     }
 
     private CmqQueueService(
@@ -94,7 +98,9 @@ public final class CmqQueueService {
             Optional<String> account,
             TenantName tenant,
             RemoteQueues remote,
-            boolean isCmqRequest) {
+            boolean isCmqRequest,
+            Precondition precondition) {
+        this.precondition = precondition;
         this.isCmqRequest = isCmqRequest;
         this.tenant = tenant;
         this.remote = remote;
@@ -125,7 +131,15 @@ public final class CmqQueueService {
 
     private CmqQueueService viewOf(String secretId, TenantName acting) {
         return new CmqQueueService(
-                active, limits, directory, changes, Optional.of(secretId), acting, RemoteQueues.NONE, isCmqRequest);
+                active,
+                limits,
+                directory,
+                changes,
+                Optional.of(secretId),
+                acting,
+                RemoteQueues.NONE,
+                isCmqRequest,
+                precondition);
     }
 
     /**
@@ -134,11 +148,21 @@ public final class CmqQueueService {
      */
     public CmqQueueService forNativeRequest() {
         return new CmqQueueService(
-                active, limits.forNativeRequests(), directory, changes, account, tenant, remote, false);
+                active, limits.forNativeRequests(), directory, changes, account, tenant, remote, false, precondition);
     }
 
     public boolean isNativeRequest() {
         return !isCmqRequest;
+    }
+
+    /** Returns the same view for a request that changes or deletes a queue, topic or subscription only under a condition. */
+    public CmqQueueService onlyIf(Precondition condition) {
+        return new CmqQueueService(
+                active, limits, directory, changes, account, tenant, remote, isCmqRequest, condition);
+    }
+
+    Precondition precondition() {
+        return precondition;
     }
 
     QueueNameResolver names(Broker broker) {
@@ -157,7 +181,8 @@ public final class CmqQueueService {
 
     /** Returns the same caller's view for one request, in which checks also cover the given queues of other shards. */
     public CmqQueueService with(RemoteQueues others) {
-        return new CmqQueueService(active, limits, directory, changes, account, tenant, others, isCmqRequest);
+        return new CmqQueueService(
+                active, limits, directory, changes, account, tenant, others, isCmqRequest, precondition);
     }
 
     /** Returns the queues of the tenant's other shards, as far as this view covers them. */
@@ -283,6 +308,11 @@ public final class CmqQueueService {
             }
 
             @Override
+            public Precondition precondition() {
+                return precondition;
+            }
+
+            @Override
             public ListCache lists() {
                 return CmqQueueService.this.lists(false);
             }
@@ -365,7 +395,20 @@ public final class CmqQueueService {
         var known = findRegular(name);
         return known.isPresent()
                 ? deleteQueue(known.get().name())
-                : management().remove(name);
+                : management().remove(name, precondition);
+    }
+
+    /** Deletes a topic of any kind by its exact name. Fails with 4000/10540 while it has subscriptions. */
+    public CompletionStage<Void> removeTopic(String name) {
+        var broker = broker();
+        return changes.run(broker, () -> {
+            var address = management().removableTopic(name);
+            precondition.check(Optional.of(name)
+                    .filter(NameRules::isValid)
+                    .flatMap(valid -> broker.topics().findExact(new TopicName(tenant, valid)))
+                    .map(Topic::revision));
+            return broker.topics().deleteTopic(address);
+        });
     }
 
     /** Deletes every message of a queue of any kind by its exact name, and completes with the number that it held. */
@@ -517,6 +560,7 @@ public final class CmqQueueService {
         var broker = broker();
         return change(broker, name, queue -> {
             require(broker, Permission.DELETE, queue.name());
+            precondition.check(new CmqQueue(broker, queue, this).revision());
             new QueueReferences(broker, this).prepareDeletion(queue.name());
             return broker.delete(queue);
         });

@@ -54,6 +54,13 @@ public final class QueueReferences {
         return Stream.concat(policies(targets), subscriptions(targets)).toList();
     }
 
+    /** Returns the references to a queue, whether or not the caller may see them. */
+    public List<QueueReference> allTo(QueueName target) {
+        var targets = Set.of(target);
+        return Stream.concat(localTo(targets).stream(), queues.remote().referencesTo(targets).stream())
+                .toList();
+    }
+
     /** Deletes this shard's subscriptions that copy messages to a queue that another shard is about to delete. */
     public CompletionStage<Void> deleteLocalSubscriptionsOf(QueueName queue) {
         return queues.runSequentially(
@@ -136,7 +143,8 @@ public final class QueueReferences {
                                 target,
                                 queue.name().value(),
                                 queue.id(),
-                                broker.findQualified(queue.name()).map(found -> queues.maySee(broker, found.name())))))
+                                broker.findQualified(queue.name()).map(found -> queues.maySee(broker, found.name())),
+                                Optional.empty())))
                 .sorted(BY_REFERRER);
     }
 
@@ -151,7 +159,8 @@ public final class QueueReferences {
                                 target,
                                 "subscription " + subscription.name() + " to topic " + subscription.topic(),
                                 subscription.id(),
-                                Optional.empty())))
+                                Optional.empty(),
+                                Optional.of(new QueueReference.Subscriber(subscription.topic(), subscription.name())))))
                 .sorted(BY_REFERRER);
     }
 

@@ -2,9 +2,11 @@
 package io.quorummq.core.tenant;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.Revision;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * A tenant and the limits that were set for it.
@@ -71,6 +73,20 @@ public record Tenant(
 
     public Tenant withSpread(boolean isAllowed) {
         return new Tenant(name, limits, createdMillis, shard, isAllowed, ranges);
+    }
+
+    /** Works like {@link #withSpread} for an operator, who cannot forbid splits once one has happened. */
+    public Tenant allowingSpread(boolean isAllowed) {
+        if (!isAllowed && !ranges.isEmpty()) {
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "spread", 0, "1, because tenant " + name + " is already on the shards " + shards());
+        }
+        return withSpread(isAllowed);
+    }
+
+    /** Returns the revision of the settings, which only the record on the tenant's home has. */
+    public Revision revision() {
+        return Revision.of(name, createdMillis, new TreeMap<>(limits), isSpread);
     }
 
     public Tenant withRanges(NameRanges changed) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.tenant;
 
+import io.quorummq.core.Precondition;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ public interface TenantDirectory {
     CompletionStage<Void> create(Tenant tenant, OptionalInt shard);
 
     /** Deletes a tenant. Fails as {@link Tenants#delete} does. */
-    CompletionStage<Void> delete(TenantName name);
+    CompletionStage<Void> delete(TenantName name, Precondition precondition);
 
     /** Returns the statistics of all tenants, ordered by name. Fails with 6000/10050 if a shard is unavailable. */
     CompletionStage<List<Tenants.TenantStatistics>> statistics();
@@ -51,8 +52,8 @@ public interface TenantDirectory {
             }
 
             @Override
-            public CompletionStage<Void> delete(TenantName name) {
-                return tenants.delete(name);
+            public CompletionStage<Void> delete(TenantName name, Precondition precondition) {
+                return tenants.delete(name, precondition);
             }
 
             @Override

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.tenant;
 
+import io.quorummq.core.Precondition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Manages the tenants of a broker. No method blocks, and a stage that completes normally means that the effect is
@@ -46,17 +48,14 @@ public interface Tenants {
      */
     CompletionStage<Void> create(Tenant tenant);
 
-    /** Changes the given limits and keeps the others. Fails with {@link MisroutedException} except on the tenant's home. */
-    CompletionStage<Void> limit(TenantName name, Map<Quota, Long> changes);
-
     /**
-     * Allows or forbids splits inside a tenant. They cannot be forbidden once one has happened. Fails with
-     * {@link MisroutedException} except on the tenant's home.
+     * Replaces the tenant's limits or its permission to spread with those of the function's result, and completes with
+     * that. No other change can happen in between. Fails with {@link MisroutedException} except on the tenant's home.
      */
-    CompletionStage<Void> spread(TenantName name, boolean isAllowed);
+    CompletionStage<Tenant> change(TenantName name, UnaryOperator<Tenant> change);
 
     /** Deletes a tenant. Fails while it has credentials, queues, topics or dead letters. */
-    CompletionStage<Void> delete(TenantName name);
+    CompletionStage<Void> delete(TenantName name, Precondition precondition);
 
     /** Fails as {@link #delete} would, without deleting anything. */
     void requireDeletable(TenantName name);

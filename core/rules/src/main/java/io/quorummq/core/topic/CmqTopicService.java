@@ -94,7 +94,7 @@ public final class CmqTopicService {
     public CompletionStage<Topic> set(TopicName name, OptionalInt maxMessageBytes, OptionalInt trace) {
         require(Permission.CHANGE, findOrThrow(name).name());
         return account.runSequentially(() -> {
-            var now = findOrThrow(name);
+            var now = findToChange(name);
             return broker.update(
                     now,
                     checkedBytes(maxMessageBytes.orElse(now.maxMessageBytes())),
@@ -105,7 +105,14 @@ public final class CmqTopicService {
     /** Deletes a topic. Fails with 4000/10540 while it has subscriptions. */
     public CompletionStage<Void> delete(TopicName name) {
         require(Permission.DELETE, findOrThrow(name).name());
-        return account.runSequentially(() -> broker.delete(findOrThrow(name)));
+        return account.runSequentially(
+                () -> broker.deleteTopic(findToChange(name).name().address()));
+    }
+
+    private Topic findToChange(TopicName name) {
+        var topic = findOrThrow(name);
+        account.precondition().check(topic.revision());
+        return topic;
     }
 
     /** Returns one page of the {@linkplain #visibleTopics visible topics} whose names contain the search word. */
@@ -130,7 +137,8 @@ public final class CmqTopicService {
                 .toList();
     }
 
-    private boolean maySee(TopicName topic) {
+    /** Returns whether the caller may see a topic with this name, which may be on another shard. */
+    public boolean maySee(TopicName topic) {
         return account.id().isEmpty()
                 || broker.missingPermission(account.id(), Permission.SEE, topic).isEmpty();
     }
@@ -257,7 +265,7 @@ public final class CmqTopicService {
             Optional<String> owner) {
         require(Permission.RECEIVE, findOrThrow(topic).name());
         return account.runSequentially(() -> {
-            var now = access().requireControl(findOrThrow(topic, name));
+            var now = findToChange(topic, name);
             var changed = filter.apply(now.filter());
             requireType(findOrThrow(topic), changed);
             requireStorable(changed);
@@ -276,7 +284,13 @@ public final class CmqTopicService {
     /** Deletes a subscription. Fails with 4000/10560 if it does not exist. */
     public CompletionStage<Void> unsubscribe(TopicName topic, SubscriptionName name) {
         require(Permission.RECEIVE, findOrThrow(topic).name());
-        return account.runSequentially(() -> broker.delete(access().requireControl(findOrThrow(topic, name))));
+        return account.runSequentially(() -> broker.delete(findToChange(topic, name)));
+    }
+
+    private Subscription findToChange(TopicName topic, SubscriptionName name) {
+        var subscription = access().requireControl(findOrThrow(topic, name));
+        account.precondition().check(subscription.revision());
+        return subscription;
     }
 
     /** Returns the subscription with this name, ignoring case. Fails with 4000/10560 if there is none. */
@@ -360,8 +374,7 @@ public final class CmqTopicService {
     }
 
     private Optional<Topic> find(TopicName name) {
-        return broker.find(name)
-                .filter(topic -> account.ignoresCase() || topic.name().equals(name));
+        return account.ignoresCase() ? broker.find(name) : broker.findExact(name);
     }
 
     private Subscription findOrThrow(TopicName topic, SubscriptionName name) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.topic;
 
+import io.quorummq.core.Revision;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -25,7 +26,14 @@ public record Subscription(
         return new Subscription(topic, name, id, creator, other, target, filter, created, modified);
     }
 
+    /** Returns the changed subscription, whose modification time is always later than this one's. */
     public Subscription changed(SubscriptionTarget newTarget, SubscriptionFilter newFilter, Instant time) {
-        return new Subscription(topic, name, id, creator, owner, newTarget, newFilter, created, time);
+        var later = time.isAfter(modified) ? time : modified.plusMillis(1);
+        return new Subscription(topic, name, id, creator, owner, newTarget, newFilter, created, later);
+    }
+
+    /** Derives the revision from the modification time, because a digest of the URL and the key would help to guess them. */
+    public Revision revision() {
+        return Revision.of(id, modified.toEpochMilli());
     }
 }

@@ -16,11 +16,19 @@ public sealed interface SubscriptionFilter {
      */
     boolean matches(List<String> tags, Optional<String> routingKey);
 
+    /** Returns this filter without its tags. Binding keys stay. */
+    SubscriptionFilter withoutTags();
+
     /** Matches messages that have any of these tags, or all messages if no tags are given. */
     record ByTags(Tags tags) implements SubscriptionFilter {
         @Override
         public boolean matches(List<String> given, Optional<String> routingKey) {
             return tags.values().isEmpty() || tags.values().stream().anyMatch(given::contains);
+        }
+
+        @Override
+        public SubscriptionFilter withoutTags() {
+            return ALL;
         }
     }
 
@@ -37,6 +45,11 @@ public sealed interface SubscriptionFilter {
         @Override
         public boolean matches(List<String> given, Optional<String> routingKey) {
             return keys.stream().anyMatch(key -> key.matches(routingKey.orElse("")));
+        }
+
+        @Override
+        public SubscriptionFilter withoutTags() {
+            return this;
         }
     }
 }

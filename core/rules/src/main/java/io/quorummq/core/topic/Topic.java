@@ -2,6 +2,7 @@
 package io.quorummq.core.topic;
 
 import io.quorummq.core.Limits;
+import io.quorummq.core.Revision;
 import java.time.Instant;
 
 /**
@@ -24,4 +25,8 @@ public record Topic(
         Instant modified) {
     /** The {@code maxMessageBytes} of a topic without a limit of its own. No node accepts a larger body over HTTP. */
     public static final int NO_SIZE_LIMIT = Limits.DEFAULT.messageBytes();
+
+    public Revision revision() {
+        return Revision.of(id, maxMessageBytes, filterType.number(), trace);
+    }
 }

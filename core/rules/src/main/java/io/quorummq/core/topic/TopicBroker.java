@@ -22,6 +22,11 @@ public interface TopicBroker {
     /** Returns the topic with exactly this name, or else the one whose name differs only in case. */
     Optional<Topic> find(TopicName name);
 
+    /** Returns the topic with exactly this name. */
+    default Optional<Topic> findExact(TopicName name) {
+        return find(name).filter(topic -> topic.name().equals(name));
+    }
+
     /**
      * Returns the permission, by its name in broker.xml, that the credential lacks for this operation on the topic.
      * Returns an empty result if the operation is allowed.
@@ -35,8 +40,8 @@ public interface TopicBroker {
     /** Stores new attributes for a topic and completes with the updated topic. */
     CompletionStage<Topic> update(Topic topic, int maxMessageBytes, boolean trace);
 
-    /** Deletes a topic. Fails with 4000/10540 if it has any subscription, including a JMS subscription. */
-    CompletionStage<Void> delete(Topic topic);
+    /** Deletes the topic at an address. Fails with 4000/10540 if it has a subscription of any protocol. */
+    CompletionStage<Void> deleteTopic(String address);
 
     /** Returns the CMQ subscriptions of the topic, ordered by name. */
     List<Subscription> subscriptions(Topic topic);

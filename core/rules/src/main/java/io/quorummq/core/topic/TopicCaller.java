@@ -2,6 +2,7 @@
 package io.quorummq.core.topic;
 
 import io.quorummq.core.ListCache;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.tenant.TenantName;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +23,11 @@ public interface TopicCaller {
     /** Returns whether a CMQ name also stands for a topic or subscription whose name differs only in letter case. */
     default boolean ignoresCase() {
         return true;
+    }
+
+    /** Returns the condition under which the caller changes or deletes a topic or subscription. */
+    default Precondition precondition() {
+        return Precondition.NONE;
     }
 
     /** Returns the cache for the caller's lists of topics. */

@@ -48,8 +48,17 @@ public final class QueueRetries {
 
     /** Returns the policy that is in effect now. */
     public QueueRetryPolicy policy() {
+        var configured = configured();
+        return queue.rules
+                .governing()
+                .map(attributes -> RetryAttributes.applyTo(configured, attributes))
+                .orElse(configured);
+    }
+
+    /** Returns the policy of the address settings. */
+    public QueueRetryPolicy configured() {
         var settings = settings();
-        var configured = new QueueRetryPolicy(
+        return new QueueRetryPolicy(
                 Math.max(0, settings.getMaxDeliveryAttempts()),
                 new BackOff(
                         settings.getRedeliveryDelay(),
@@ -60,10 +69,6 @@ public final class QueueRetries {
                         ? ""
                         : Objects.toString(settings.getDeadLetterAddress(), ""),
                 Set.of());
-        return queue.rules
-                .governing()
-                .map(attributes -> RetryAttributes.applyTo(configured, attributes))
-                .orElse(configured);
     }
 
     private AddressSettings settings() {

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.ErrorKind;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.ConsumerLogins;
@@ -21,11 +22,11 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -192,25 +193,20 @@ public record ArtemisTenants(
     }
 
     @Override
-    public CompletionStage<Void> limit(TenantName name, Map<Quota, Long> changes) {
+    public CompletionStage<Tenant> change(TenantName name, UnaryOperator<Tenant> change) {
         return control.call(() -> {
-            engine.store(atHome(name).with(changes));
-            return null;
-        });
-    }
-
-    @Override
-    public CompletionStage<Void> spread(TenantName name, boolean isAllowed) {
-        return control.call(() -> {
-            var tenant = atHome(name);
-            if (!isAllowed && !tenant.ranges().isEmpty()) {
-                throw CmqError.PARAMETERS_ERROR.because(
-                        "spread", 0, "1, because tenant " + name + " is already on the shards " + tenant.shards());
+            var before = atHome(name);
+            // The deletion may already have checked the revision.
+            if (engine.stageOf(name).isClosed()) {
+                throw CmqError.INTERNAL_ERROR
+                        .explained("tenant " + name + " is being deleted, nothing was done")
+                        .withKind(ErrorKind.UNAVAILABLE);
             }
-            if (tenant.isSpread() != isAllowed) {
-                engine.store(tenant.withSpread(isAllowed));
+            var after = change.apply(before);
+            if (!after.equals(before)) {
+                engine.store(after);
             }
-            return null;
+            return after;
         });
     }
 
@@ -225,9 +221,10 @@ public record ArtemisTenants(
     }
 
     @Override
-    public CompletionStage<Void> delete(TenantName name) {
+    public CompletionStage<Void> delete(TenantName name, Precondition precondition) {
         return control.call(() -> {
             requireDeletable(name);
+            precondition.check(get(name).revision());
             whileEmpty(name, () -> {
                 removeAddresses(name);
                 engine.remove(name);

@@ -349,7 +349,8 @@ final class UnreadableDefinitionsTest {
         assertThat(reported()).containsExactly("record " + name + " [tenant]");
         assertThat(server().locateQueue(address).isPaused()).isTrue();
         assertThatThrownBy(() -> service.as("AKIDown")).hasMessageContaining("is disabled");
-        assertThatThrownBy(() -> now(tenants().limit(name, Map.of()))).hasMessageContaining("is disabled");
+        assertThatThrownBy(() -> now(tenants().change(name, known -> known.with(Map.of()))))
+                .hasMessageContaining("is disabled");
         assertThatThrownBy(() -> now(tenants().ownership().drop(new Tenant(name, Map.of()))))
                 .hasMessageContaining("is disabled");
         if (name.isDefault()) {

@@ -122,7 +122,7 @@ final class DeferredQueuesTest {
             assertThat(tenants.sharedLimits().sample()).hasSize(1);
             assertThat(loaded(engine)).doesNotContainAnyElementsOf(IDLE);
 
-            TestEngine.now(tenants.limit(TenantName.DEFAULT, Map.of(Quota.QUEUES, 100L)));
+            TestEngine.now(tenants.change(TenantName.DEFAULT, known -> known.with(Map.of(Quota.QUEUES, 100L))));
             assertThat(tenants.sharedLimits().sample().get(0).used().get(Quota.QUEUES))
                     .isGreaterThanOrEqualTo(IDLE.size());
         }

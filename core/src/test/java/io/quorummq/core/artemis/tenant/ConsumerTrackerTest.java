@@ -55,7 +55,7 @@ final class ConsumerTrackerTest {
 
     @Test
     void pairIsForgottenWhenItsNameMovesOrIsDeletedOrUnusedOrItsCredentialIsRemoved() throws Exception {
-        TestEngine.now(tenants().spread(ACME, true));
+        TestEngine.now(tenants().change(ACME, tenant -> tenant.withSpread(true)));
         consume("unused");
         clock.advance(Duration.ofDays(20));
         consume("moved", "deleted", "kept");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.Precondition;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.feature.outbox.ShardTransport;
@@ -105,7 +106,7 @@ final class TenantAdmissionsTest {
             }
         });
 
-        now(tenants().delete(ACME.name()));
+        now(tenants().delete(ACME.name(), Precondition.NONE));
 
         assertThat(engine.server().locateQueue("acme.late")).isNull();
         assertThat(rejections).hasPositiveValue();
@@ -119,10 +120,11 @@ final class TenantAdmissionsTest {
             session.createProducer(session.createQueue(queue)).send(session.createMessage());
             session.createConsumer(session.createQueue("barrier")); // Its response follows the send.
 
-            assertThatThrownBy(() -> now(tenants().delete(ACME.name()))).hasMessageContaining("unfinished");
+            assertThatThrownBy(() -> now(tenants().delete(ACME.name(), Precondition.NONE)))
+                    .hasMessageContaining("unfinished");
 
             session.rollback();
-            await().ignoreExceptions().untilAsserted(() -> now(tenants().delete(ACME.name())));
+            await().ignoreExceptions().untilAsserted(() -> now(tenants().delete(ACME.name(), Precondition.NONE)));
         }
     }
 
@@ -142,12 +144,13 @@ final class TenantAdmissionsTest {
         }
         engine.restart();
 
-        assertThatThrownBy(() -> now(tenants().delete(ACME.name()))).hasMessageContaining("unfinished");
+        assertThatThrownBy(() -> now(tenants().delete(ACME.name(), Precondition.NONE)))
+                .hasMessageContaining("unfinished");
 
         try (var connection = engine.xa()) {
             connection.createXASession().getXAResource().rollback(xid);
         }
-        await().ignoreExceptions().untilAsserted(() -> now(tenants().delete(ACME.name())));
+        await().ignoreExceptions().untilAsserted(() -> now(tenants().delete(ACME.name(), Precondition.NONE)));
     }
 
     @Test

@@ -189,7 +189,8 @@ class TenantOwnershipTest {
         assertThatThrownBy(() -> queues(second).as(OF_NEAR.secretId())).isInstanceOf(MisroutedException.class);
         assertThatThrownBy(() -> queues(second).as(OPERATOR)).isInstanceOf(MisroutedException.class);
         assertThatThrownBy(() -> queues(second).as("AKIDnew")).isInstanceOf(MisroutedException.class);
-        assertThatThrownBy(() -> now(tenants(first).limit(FAR, Map.of()))).hasCauseInstanceOf(MisroutedException.class);
+        assertThatThrownBy(() -> now(tenants(first).change(FAR, known -> known)))
+                .hasCauseInstanceOf(MisroutedException.class);
     }
 
     @Test
@@ -301,7 +302,7 @@ class TenantOwnershipTest {
     void adoptionKeepsChangedLimitsAndReportsAMove() {
         var tenant = new Tenant(new TenantName("moving"), Map.of(), 10, 1);
         now(ownership(second).adopt(tenant));
-        now(tenants(second).limit(tenant.name(), Map.of(Quota.QUEUES, 3L)));
+        now(tenants(second).change(tenant.name(), known -> known.with(Map.of(Quota.QUEUES, 3L))));
         now(ownership(second).assign(tenant.name(), 2));
         second.restart();
 

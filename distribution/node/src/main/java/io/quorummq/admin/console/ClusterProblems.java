@@ -59,7 +59,7 @@ public final class ClusterProblems {
         var rejected = (isReadOnly ? ProblemType.INVALID_REQUEST : ProblemType.CONFLICT).because(reason);
         return switch (rejection.kind()) {
             case UNAVAILABLE -> ProblemType.UNAVAILABLE.because(reason);
-            case USER_CHANGED -> ProblemType.PRECONDITION_FAILED.because(reason);
+            case REVISION_MISMATCH -> ProblemType.PRECONDITION_FAILED.because(reason);
             case INVALID_ROLE -> rejected.about("roles");
             case TENANT_NOT_FOUND -> rejected.about("tenant");
             default -> rejected;

@@ -65,7 +65,7 @@ public final class ConsoleActionHandler {
             "SendMessage",
             "GetTopicAttributes",
             "SetTopicAttributes",
-            "DeleteTopic",
+            "RemoveTopic",
             "DescribeSubscriptions",
             "Subscribe",
             "SetSubscriptionAttributes",

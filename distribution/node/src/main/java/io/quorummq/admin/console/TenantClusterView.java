@@ -4,6 +4,8 @@ package io.quorummq.admin.console;
 import io.quorummq.control.protocol.ClusterStatus;
 import io.quorummq.control.protocol.ClusterStatus.ReplicaStatus;
 import io.quorummq.control.protocol.ClusterStatus.ShardStatus;
+import io.quorummq.control.protocol.MachineInfo;
+import io.quorummq.control.protocol.MemoryStatus;
 import java.util.List;
 
 /**
@@ -56,6 +58,7 @@ final class TenantClusterView {
     }
 
     private static ReplicaStatus withoutMachine(ReplicaStatus node) {
+        var machine = node.machine();
         return new ReplicaStatus(
                 node.id(),
                 node.uuid(),
@@ -68,7 +71,15 @@ final class TenantClusterView {
                 node.clockAheadSeconds(),
                 node.state(),
                 node.level(),
-                null);
+                machine == null
+                        ? null
+                        : new MachineInfo(
+                                0,
+                                0,
+                                machine.console(),
+                                new MemoryStatus(0, 0, machine.memory().alarm()),
+                                machine.version(),
+                                null));
     }
 
     private static boolean isVoter(ReplicaStatus node, ShardStatus own) {

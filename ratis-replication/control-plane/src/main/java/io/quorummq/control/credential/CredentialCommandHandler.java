@@ -137,7 +137,7 @@ public final class CredentialCommandHandler implements NodeService {
                         .filter(user -> !user.revision().equals(expected))
                         .isPresent()) {
             throw new PeerRejectedException(
-                    ErrorKind.USER_CHANGED,
+                    ErrorKind.REVISION_MISMATCH,
                     "The user " + request.secretId() + " has been changed since it was read. Nothing was done.");
         }
     }

@@ -77,7 +77,7 @@ public record SplitCommandHandler(
         return context.leader()
                 .engine()
                 .tenants()
-                .spread(new TenantName(request.tenant()), !request.cancel())
+                .change(new TenantName(request.tenant()), tenant -> tenant.allowingSpread(!request.cancel()))
                 .toCompletableFuture()
                 .thenApply(stored -> Empty.INSTANCE)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(

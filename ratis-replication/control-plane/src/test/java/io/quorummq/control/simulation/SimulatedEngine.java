@@ -5,9 +5,9 @@ import io.quorummq.control.protocol.ConfigRevision;
 import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.control.shard.ShardEngine;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.tenant.ConsumerLogins;
 import io.quorummq.core.tenant.MisroutedException;
-import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.SharedLimits;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -17,12 +17,13 @@ import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -169,12 +170,15 @@ final class SimulatedEngine implements ShardEngine, Tenants {
     }
 
     @Override
-    public CompletionStage<Void> spread(TenantName name, boolean isAllowed) {
-        return ownership.run(() -> files.store(get(name).withSpread(isAllowed)));
+    public CompletionStage<Tenant> change(TenantName name, UnaryOperator<Tenant> change) {
+        var after = new AtomicReference<Tenant>();
+        return ownership
+                .run(() -> files.store(after.updateAndGet(_ -> change.apply(get(name)))))
+                .thenApply(_ -> after.get());
     }
 
     @Override
-    public CompletionStage<Void> delete(TenantName name) {
+    public CompletionStage<Void> delete(TenantName name, Precondition precondition) {
         return ownership.run(() -> {
             requireDeletable(name);
             files.retain(other -> !other.equals(name));
@@ -208,11 +212,6 @@ final class SimulatedEngine implements ShardEngine, Tenants {
 
     @Override
     public List<Tenants.TenantStatistics> statistics(Predicate<TenantName> wanted) {
-        throw new UnsupportedOperationException(NOT_SIMULATED);
-    }
-
-    @Override
-    public CompletionStage<Void> limit(TenantName name, Map<Quota, Long> changes) {
         throw new UnsupportedOperationException(NOT_SIMULATED);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.control.protocol.AdminCommands;
 import io.quorummq.control.protocol.AdminRequests.SplitRequest;
 import io.quorummq.control.protocol.Call;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -91,7 +92,7 @@ class TenantDeletionTest {
     }
 
     private CompletableFuture<Void> delete() {
-        return ended(coordinator().tenants.delete(ACME).toCompletableFuture());
+        return ended(coordinator().tenants.delete(ACME, Precondition.NONE).toCompletableFuture());
     }
 
     private void sendToPart() {

@@ -9,6 +9,7 @@ import io.quorummq.control.protocol.AdminRequests.MaintenanceRequest;
 import io.quorummq.control.protocol.AdminRequests.SplitRequest;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ConfigRevision;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.tenant.NameRange;
 import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
@@ -86,7 +87,8 @@ final class Users {
         loop.after(
                 loop.millis(0, 50),
                 () -> onMetadataLeaders(
-                        "delete " + tenant, process -> count("tenant deleted", process.tenants.delete(tenant))));
+                        "delete " + tenant,
+                        process -> count("tenant deleted", process.tenants.delete(tenant, Precondition.NONE))));
     }
 
     private void onMetadataLeaders(String what, Consumer<SimulatedProcess> action) {
@@ -105,7 +107,7 @@ final class Users {
         if (range != null && tenant.isDefault()) {
             cluster.engines().stream()
                     .filter(engine -> engine.get(tenant).shard() == engine.shard())
-                    .forEach(engine -> count("spread", engine.spread(tenant, true)));
+                    .forEach(engine -> count("spread", engine.change(tenant, known -> known.withSpread(true))));
         }
         if (cluster.checker.layout().shardCount() < SHARDS_MAX) {
             execute(Call.of(AdminCommands.SHARD_SPLIT, new SplitRequest(tenant.value(), range, true, false)));

@@ -8,9 +8,9 @@ import io.quorummq.core.artemis.limit.ResourceLimitEngine;
 import io.quorummq.core.artemis.queue.BalanceAuditor;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.EngineQueue;
+import io.quorummq.core.artemis.queue.FirstMessage;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.ProvisionalCounts;
-import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.management.ActivityHistory;
 import io.quorummq.core.management.AddressConfiguration;
 import io.quorummq.core.management.Inventory;
@@ -24,14 +24,15 @@ import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicBroker;
+import io.quorummq.core.topic.TopicName;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -94,14 +95,13 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
                 + (queue instanceof GateQueue gate ? gate.table().leased() : 0);
         var delayed = queue.getScheduledCount();
         var pages = queue.getPageSubscription();
-        var first = queue.peekFirstMessage();
         return new QueueStatistics(
                 Math.max(0, queue.getMessageCount() - leased - delayed),
                 leased,
                 delayed,
                 pages == null ? 0 : pages.getMessageCount(),
                 queue.getConsumerCount(),
-                first == null ? 0 : MessageMapper.producedMillis(first.getMessage()),
+                FirstMessage.of(queue).map(FirstMessage::producedMillis).orElse(0L),
                 queue.getMessagesAdded(),
                 queue.getMessagesAcknowledged(),
                 queue.getMessagesExpired(),
@@ -120,37 +120,55 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     }
 
     @Override
+    public Optional<Integer> quarantined(String queue) {
+        return engineQueue(queue).map(found -> found.quarantine().count());
+    }
+
+    @Override
     public Optional<QueueRetryPolicy> retryPolicy(String queue) {
-        return operator.queuesNamed(queue)
-                .findFirst()
-                .map(found -> found instanceof EngineQueue own ? own.retries().policy() : null);
+        return engineQueue(queue).map(found -> found.retries().policy());
+    }
+
+    @Override
+    public Optional<QueueRetryPolicy> configuredRetryPolicy(String queue) {
+        return engineQueue(queue).map(found -> found.retries().configured());
+    }
+
+    private Optional<EngineQueue> engineQueue(String name) {
+        return operator.queuesNamed(name).findFirst().map(found -> found instanceof EngineQueue own ? own : null);
     }
 
     @Override
     public List<TopicSummary> topics() {
-        var ids = cmqTopics.topics().stream()
-                .collect(Collectors.toMap(topic -> topic.name().address(), Topic::id));
-        var subscribers = server.getPostOffice()
-                .getAllBindings()
-                .filter(binding -> !(binding.getBindable() instanceof Queue queue
-                        && queue.getRoutingType() == RoutingType.ANYCAST))
-                .collect(Collectors.groupingBy(Binding::getAddress));
         return server.getPostOffice().getAddresses().stream()
-                .map(server::getAddressInfo)
-                .filter(address -> address != null && isClientTopic(address) && operator.canSee(address.getName()))
-                .map(address -> figuresOf(
-                        address,
-                        ids.getOrDefault(address.getName().toString(), ""),
-                        subscribers.getOrDefault(address.getName(), List.of())))
+                .flatMap(address -> topic(address.toString()).stream())
                 .sorted(Comparator.comparing(TopicSummary::name, BY_NAME))
                 .toList();
     }
 
-    private boolean isClientTopic(AddressInfo address) {
-        return address.getRoutingTypes().contains(RoutingType.MULTICAST)
-                && !address.isTemporary()
-                && !address.isInternal()
-                && !address.getName().equals(server.getConfiguration().getManagementNotificationAddress());
+    @Override
+    public Optional<TopicSummary> topic(String name) {
+        return operator.findTopic(name)
+                .filter(address -> operator.canSee(address.getName()))
+                .map(address -> figuresOf(address, idOfTopic(name), subscribersOf(address.getName())));
+    }
+
+    private String idOfTopic(String address) {
+        return TopicName.fromAddress(operator.tenants().owners().of(address), address)
+                .flatMap(cmqTopics::findExact)
+                .map(Topic::id)
+                .orElse("");
+    }
+
+    private List<Binding> subscribersOf(SimpleString address) {
+        try {
+            return server.getPostOffice().getDirectBindings(address).stream()
+                    .filter(binding -> !(binding.getBindable() instanceof Queue queue
+                            && queue.getRoutingType() == RoutingType.ANYCAST))
+                    .toList();
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to find the subscriptions of topic " + address, e);
+        }
     }
 
     private TopicSummary figuresOf(AddressInfo topic, String id, List<Binding> subscribers) {

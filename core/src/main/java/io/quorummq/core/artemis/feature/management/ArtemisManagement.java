@@ -5,6 +5,7 @@ import io.quorummq.core.Audit;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.ErrorKind;
 import io.quorummq.core.Permission;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.management.BodyPart;
 import io.quorummq.core.management.BrowsedMessage;
@@ -27,6 +28,7 @@ import io.quorummq.core.management.TailRequest;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.remote.RemoteQueues;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureExecutor;
 import java.time.Duration;
 import java.util.List;
@@ -230,9 +232,19 @@ record ArtemisManagement(
     }
 
     @Override
-    public CompletionStage<Void> remove(String name) {
+    public String removableTopic(String name) {
+        var shown = operator.tenant().orElse(TenantName.DEFAULT).nameOf(name);
+        var topic = operator.findTopic(name)
+                .or(() -> operator.withoutPrefix(name).flatMap(operator::findTopic))
+                .orElseThrow(() -> CmqError.TOPIC_NOT_FOUND.because("topicName", shown));
+        operator.require("topicName", shown, Permission.DELETE, topic.getName());
+        return topic.getName().toString();
+    }
+
+    @Override
+    public CompletionStage<Void> remove(String name, Precondition precondition) {
         return control.call(() -> {
-            declarations().remove(name);
+            declarations().remove(name, precondition);
             return null;
         });
     }

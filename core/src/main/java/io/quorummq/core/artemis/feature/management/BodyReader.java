@@ -28,6 +28,9 @@ import org.apache.activemq.artemis.core.server.Queue;
 record BodyReader(MessageSearch.Context context, Queue queue, long id, long offset) {
     private static final int PART_BYTES_MAX = 512 << 10;
 
+    /** Each part reads the whole body, because a text cannot be converted from the middle. */
+    private static final long BODY_BYTES_MAX = 32 << 20;
+
     CompletionStage<Optional<BodyPart>> run(String cursor) {
         var search = new Search(new MessageSelection(Set.of(id), "", "", ""), cursor, 0, Integer.MAX_VALUE);
         return new MessageSearch<>(context, queue, search, this::add)
@@ -54,7 +57,12 @@ record BodyReader(MessageSearch.Context context, Queue queue, long id, long offs
     }
 
     private Encoding write(Message message, OutputStream out) throws IOException {
-        if (ConversionSizeLimit.of(message) > MessageBody.DECODED_BYTES_MAX) {
+        var size = ConversionSizeLimit.of(message);
+        if (size > BODY_BYTES_MAX) {
+            throw CmqError.MESSAGE_TOO_LARGE.because(
+                    "size", size, "up to " + BODY_BYTES_MAX + " stored bytes; export a larger message");
+        }
+        if (size > MessageBody.DECODED_BYTES_MAX) {
             return BodyContent.write(message, out)
                     .orElseThrow(() -> CmqError.MESSAGE_TOO_LARGE.because(
                             "msgId",

@@ -7,12 +7,14 @@ import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.management.MessageSelection;
 import io.quorummq.core.management.QueueManagement.DeadLetterGroup;
 import io.quorummq.core.message.DeadLetter;
+import io.quorummq.core.message.DeliveryFailure;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
@@ -43,9 +45,11 @@ final class DeadLetterSummary {
      * The dead letters that have one cause.
      *
      * @param pages the pages that contain them, indexed backward from the last page
+     * @param failures how many of them have each kind of last failure
      */
-    private record Group(LongSummaryStatistics times, BitSet pages) {
-        void count(MessageReference ref) {
+    private record Group(LongSummaryStatistics times, BitSet pages, Map<DeliveryFailure.Kind, Long> failures) {
+        void count(MessageReference ref, DeadLetter letter) {
+            letter.lastFailure().ifPresent(failure -> failures.merge(failure.kind(), 1L, Long::sum));
             times.accept(DeadLetterHistory.deadLetteredMillis(ref.getMessage()));
         }
     }
@@ -77,7 +81,8 @@ final class DeadLetterSummary {
 
     private boolean countMemory() {
         memory.readVisible(ref -> {
-            groupOf(ref).ifPresent(group -> group.count(ref));
+            MessageMapper.deadLetter(ref.getMessage())
+                    .ifPresent(letter -> groupOf(letter).count(ref, letter));
             return true;
         });
         return !pages.isAtEnd();
@@ -87,22 +92,23 @@ final class DeadLetterSummary {
         for (var ref : pages.next()) {
             lastPage = ref.getPagedMessage().getPageNumber();
             firstPage = Math.min(firstPage, lastPage);
-            groupOf(ref).ifPresent(group -> {
+            MessageMapper.deadLetter(ref.getMessage()).ifPresent(letter -> {
+                var group = groupOf(letter);
                 group.pages().set(Math.toIntExact(lastPage - firstPage));
                 if (pages.isUnread(ref) && ((GateQueue) queue).gate().isVisible(ref)) {
-                    group.count(ref);
+                    group.count(ref, letter);
                 }
             });
         }
         return !pages.isAtEnd();
     }
 
-    private Optional<Group> groupOf(MessageReference ref) {
-        return MessageMapper.deadLetter(ref.getMessage()).map(letter -> {
-            var cause = new DeadLetter(letter.sourceQueue(), letter.reason());
-            var key = groups.size() < GROUPS_MAX || groups.containsKey(cause) ? cause : OTHERS;
-            return groups.computeIfAbsent(key, first -> new Group(new LongSummaryStatistics(), new BitSet()));
-        });
+    private Group groupOf(DeadLetter letter) {
+        var cause = new DeadLetter(letter.sourceQueue(), letter.reason());
+        var key = groups.size() < GROUPS_MAX || groups.containsKey(cause) ? cause : OTHERS;
+        return groups.computeIfAbsent(
+                key,
+                _ -> new Group(new LongSummaryStatistics(), new BitSet(), new EnumMap<>(DeliveryFailure.Kind.class)));
     }
 
     boolean isOutdated() {
@@ -119,7 +125,8 @@ final class DeadLetterSummary {
                             group.getKey(),
                             times.getCount(),
                             times.getMin(),
-                            times.getMax());
+                            times.getMax(),
+                            Collections.unmodifiableMap(group.getValue().failures()));
                 });
     }
 

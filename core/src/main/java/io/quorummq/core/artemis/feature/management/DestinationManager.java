@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
 import io.quorummq.core.artemis.message.selector.SelectorRewriter;
@@ -12,6 +13,7 @@ import io.quorummq.core.management.QueueDefinition.Kind;
 import io.quorummq.core.message.NameRules;
 import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -99,8 +101,9 @@ record DestinationManager(ActiveMQServer server, OperatorAccess operator) {
         return name;
     }
 
-    void remove(String name) throws Exception {
+    void remove(String name, Precondition precondition) throws Exception {
         var queue = operator.queue("queueName", name, Permission.DELETE);
+        precondition.check(Optional.empty());
         new DeletionRules(server).deleteUnused(queue);
     }
 }

@@ -12,11 +12,13 @@ import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /**
@@ -89,8 +91,16 @@ record OperatorAccess(
 
     /** Returns the queue named by a request parameter, without checking any permission. */
     Optional<Queue> findNamed(String name) {
-        // A tenant's temporary queues have no tenant prefix, and queues declared in broker.xml may not have one either.
-        return find(name).or(() -> tenant.flatMap(own -> find(own.nameOf(name))));
+        return find(name).or(() -> withoutPrefix(name).flatMap(this::find));
+    }
+
+    /**
+     * Returns the other name that an address of the tenant can mean. Temporary queues have no tenant prefix, objects of broker.xml may not
+     * have one, and an address can spell it in another letter case. A name that still has the prefix would be that of another object.
+     */
+    Optional<String> withoutPrefix(String address) {
+        return tenant.flatMap(own ->
+                Optional.of(own.nameOf(address)).filter(name -> own.nameOf(name).equals(name)));
     }
 
     /** Returns the queue to which a dead letter with this origin may return. A producer can claim any origin. */
@@ -105,6 +115,17 @@ record OperatorAccess(
                 .filter(queue -> isClientQueue(queue)
                         && isInTenant(queue.getAddress())
                         && queue.getName().toString().equals(name));
+    }
+
+    /** Returns the tenant's topic with exactly this address, without checking any permission. */
+    Optional<AddressInfo> findTopic(String name) {
+        return Optional.ofNullable(server.getAddressInfo(SimpleString.of(name)))
+                .filter(address -> address.getName().toString().equals(name)
+                        && address.getRoutingTypes().contains(RoutingType.MULTICAST)
+                        && !address.isTemporary()
+                        && !address.isInternal()
+                        && !address.getName().equals(server.getConfiguration().getManagementNotificationAddress())
+                        && isInTenant(address.getName()));
     }
 
     void require(String parameter, String value, Permission permission, SimpleString address) {

@@ -92,6 +92,11 @@ public final class ArtemisTopics implements TopicBroker {
     }
 
     @Override
+    public Optional<Topic> findExact(TopicName name) {
+        return catalog.exact(name);
+    }
+
+    @Override
     public Optional<String> missingPermission(String account, Permission permission, TopicName topic) {
         return permissions.missingPermission(account, permission, TopicCatalog.addressOf(topic));
     }
@@ -116,9 +121,9 @@ public final class ArtemisTopics implements TopicBroker {
     }
 
     @Override
-    public CompletionStage<Void> delete(Topic topic) {
+    public CompletionStage<Void> deleteTopic(String address) {
         return control.call(() -> {
-            catalog.delete(topic);
+            catalog.delete(address);
             return null;
         });
     }

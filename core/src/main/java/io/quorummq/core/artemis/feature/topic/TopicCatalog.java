@@ -97,7 +97,7 @@ final class TopicCatalog {
                         .findFirst());
     }
 
-    private Optional<Topic> exact(TopicName name) {
+    Optional<Topic> exact(TopicName name) {
         var address = server.getAddressInfo(addressOf(name));
         if (address == null
                 || !names.isUsable(name)
@@ -189,14 +189,15 @@ final class TopicCatalog {
     }
 
     /** Deletes the topic but keeps a queue of the same name. */
-    void delete(Topic topic) throws Exception {
-        var address = addressOf(topic.name());
+    void delete(String name) throws Exception {
+        var address = SimpleString.of(name);
         var bindings = server.getPostOffice().getDirectBindings(address);
         if (bindings.stream().anyMatch(binding -> !SubscriberValidator.isQueue(binding))) {
-            throw CmqError.TOPIC_HAS_SUBSCRIPTIONS.because("topicName", topic.name());
+            throw CmqError.TOPIC_HAS_SUBSCRIPTIONS.because(
+                    "topicName", tenants.owners().of(name).nameOf(name));
         }
-        storedTopics.remove(topic.name().address());
-        records.deleteTopic(topic.name().address());
+        storedTopics.remove(name);
+        records.deleteTopic(name);
         if (bindings.isEmpty()) {
             server.removeAddressInfo(address, null);
             server.getStorageManager().waitOnOperations(); // Other shards learn of the deletion.

@@ -73,7 +73,8 @@ public final class DeadLetters {
         }
 
         public static Cause exhausted(MessageReference ref, Optional<DeliveryFailure> lastFailure) {
-            return new Cause("received " + ref.getDeliveryCount() + " times", lastFailure);
+            var count = ref.getDeliveryCount();
+            return new Cause(count == 1 ? "received once" : "received " + count + " times", lastFailure);
         }
     }
 

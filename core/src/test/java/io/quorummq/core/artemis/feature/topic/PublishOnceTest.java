@@ -76,7 +76,7 @@ class PublishOnceTest {
         var tenants = engine.broker().tenants().orElseThrow();
         var tenant = engine.gate("counted-copies").rules().tenant();
         publishOnce("counted", "first", body);
-        now(tenants.limit(TenantName.DEFAULT, Map.of(Quota.BYTES, 1024L)));
+        now(tenants.change(TenantName.DEFAULT, known -> known.with(Map.of(Quota.BYTES, 1024L))));
         try {
             publishOnce("counted", "first", body);
             assertThat(tenant.rate().nanosUntilFree()).isZero();
@@ -84,7 +84,7 @@ class PublishOnceTest {
             publishOnce("counted", "second", body);
             assertThat(tenant.rate().nanosUntilFree()).isPositive();
         } finally {
-            now(tenants.limit(TenantName.DEFAULT, Map.of(Quota.BYTES, (long) Quota.NONE)));
+            now(tenants.change(TenantName.DEFAULT, known -> known.with(Map.of(Quota.BYTES, (long) Quota.NONE))));
         }
     }
 

@@ -203,8 +203,10 @@ final class RejectedSendsTest {
     @Test
     void deadLettersCountAgainstTheRateOfTheTenant(@TempDir Path home) throws Exception {
         try (var limited = TestEngine.withBrokerXml(home, xml -> xml.replace("</address-settings>", SETTINGS))) {
-            TestEngine.now(
-                    limited.broker().tenants().orElseThrow().limit(TenantName.DEFAULT, Map.of(Quota.BYTES, 1024L)));
+            TestEngine.now(limited.broker()
+                    .tenants()
+                    .orElseThrow()
+                    .change(TenantName.DEFAULT, known -> known.with(Map.of(Quota.BYTES, 1024L))));
             var factory = new JmsConnectionFactory(PRESETTLED.formatted(limited.port()));
             try (var connection = factory.createConnection(CREDENTIAL.secretId(), CREDENTIAL.secretKey())) {
                 var session = connection.createSession();

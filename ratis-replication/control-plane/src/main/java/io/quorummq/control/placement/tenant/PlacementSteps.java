@@ -7,6 +7,7 @@ import io.quorummq.control.shard.LeaderBrokerLifecycle.LeaderContext;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.ErrorKind;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.DeletionStage;
 import io.quorummq.core.tenant.NameRanges;
@@ -102,7 +103,7 @@ final class PlacementSteps {
                 throw rejection;
             }
             var shard = tenants.get(name).shard();
-            deleteRecord(name);
+            deleteRecord(name, Precondition.NONE);
             changeLayout(now -> now.withoutTenant(name));
             throw CmqError.PARAMETERS_ERROR
                     .because(
@@ -233,7 +234,7 @@ final class PlacementSteps {
                 .orElseThrow();
     }
 
-    void delete(TenantName name) {
+    void delete(TenantName name, Precondition precondition) {
         if (!tenants.exists(name)) {
             restoreLeftover(name);
         }
@@ -249,9 +250,9 @@ final class PlacementSteps {
             parts.add(shard);
         });
         if (!parts.isEmpty()) {
-            closeAndDecide(deleted, parts);
+            closeAndDecide(deleted, parts, precondition);
         } else if (deleted.shard() == 0) {
-            deleteRecord(name);
+            deleteRecord(name, precondition);
         } else {
             await(owners.drop(deleted.shard(), deleted));
         }
@@ -268,7 +269,7 @@ final class PlacementSteps {
      *
      * @param parts the tenant's data shards, to which this adds those that are split off in the meantime
      */
-    private void closeAndDecide(Tenant tenant, Set<Integer> parts) {
+    private void closeAndDecide(Tenant tenant, Set<Integer> parts, Precondition precondition) {
         var stage = parts.stream()
                 .map(shard -> await(owners.deletionStages(shard)))
                 .map(stages -> stages.getOrDefault(tenant.name(), DeletionStage.NONE))
@@ -283,8 +284,15 @@ final class PlacementSteps {
                 advanceDeletion(shard, tenant, stage);
             });
             if (tenant.shard() == 0) {
-                deleteRecord(tenant.name());
+                deleteRecord(tenant.name(), precondition);
             } else {
+                if (!precondition.equals(Precondition.NONE)) {
+                    // A closed home accepts no changes, and drops the tenant only if it has not been reopened.
+                    precondition.check(await(owners.records(tenant.shard())).stream()
+                            .filter(record -> record.name().equals(tenant.name()))
+                            .findAny()
+                            .map(Tenant::revision));
+                }
                 await(owners.dropClosed(tenant.shard(), tenant, stage));
             }
         } catch (CmqException rejection) {
@@ -432,13 +440,13 @@ final class PlacementSteps {
             await(tenants.ownership().renew(name));
         } else {
             changeLayout(now -> now.withoutTenant(name));
-            deleteRecord(name);
+            deleteRecord(name, Precondition.NONE);
         }
     }
 
-    private void deleteRecord(TenantName name) {
+    private void deleteRecord(TenantName name, Precondition precondition) {
         var deleted = tenants.get(name);
-        await(tenants.delete(name));
+        await(tenants.delete(name, precondition));
         for (var shard : layout.current().rangesOf(TenantName.DEFAULT).shards(defaultTenantShard())) {
             if (shard != 0) {
                 cleanUp(name, shard, owners.releaseName(shard, deleted));

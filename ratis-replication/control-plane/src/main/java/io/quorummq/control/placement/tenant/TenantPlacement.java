@@ -14,6 +14,7 @@ import io.quorummq.control.shard.Shards;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.ErrorKind;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.tenant.DeletionStage;
@@ -123,9 +124,9 @@ public final class TenantPlacement implements TenantDirectory, NodeService {
     }
 
     @Override
-    public CompletionStage<Void> delete(TenantName name) {
+    public CompletionStage<Void> delete(TenantName name, Precondition precondition) {
         return explainUnavailability(
-                run(steps -> steps.delete(name)),
+                run(steps -> steps.delete(name, precondition)),
                 ErrorKind.OTHER,
                 "it is unknown whether tenant " + name + " was deleted");
     }

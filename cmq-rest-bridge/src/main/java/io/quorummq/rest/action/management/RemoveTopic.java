@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.queue.CmqQueueService;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.RequestParams;
+import io.quorummq.rest.action.Route;
+import java.util.concurrent.CompletionStage;
+
+/** The management API action that deletes a topic of any kind, provided that it has no subscriptions. */
+public final class RemoveTopic implements Action {
+
+    @Override
+    public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
+        return queues.onlyIf(params.precondition())
+                .removeTopic(params.required("topicName"))
+                .thenApply(removed -> Reply.done());
+    }
+
+    @Override
+    public Route route(RequestParams params) {
+        return Route.toTopic(params);
+    }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
+}

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { call } from "./api.js";
+import { callerOfTenant, errorOf } from "./api.js";
 import { useLayoutEffect, useState } from "./lib/preact.js";
-import { useWindowEvent } from "./route.js";
+import { route, useWindowEvent } from "./route.js";
 
 const POLL_MILLIS = 2000;
 
@@ -11,25 +11,37 @@ export function refresh() {
   dispatchEvent(new Event("refresh"));
 }
 
-/**
- * Returns the latest response to an action as { data, error }. A live query polls while the page is visible. A list may
- * be partial, which its member `unavailableShards` tells.
- */
-export function useQuery(action, parameters = {}, { live = true, enabled = true } = {}) {
-  const question = JSON.stringify([action, parameters, enabled]);
-  const [state, setState] = useState({});
+/** Returns a number that changes with each refresh. */
+export function useRefreshes() {
   const [round, setRound] = useState(0);
   useWindowEvent("refresh", () => setRound(round + 1));
+  return round;
+}
+
+/**
+ * Returns the latest result of `load`, which starts again when `key` changes. A live query polls while the page is
+ * visible. A list may be partial, which its member `unavailableShards` tells.
+ * @template T
+ * @param {unknown} key
+ * @param {(call: Caller) => Promise<T>} load
+ * @returns {Query<T>}
+ */
+export function usePolled(key, load, { live = true, enabled = true, millis = POLL_MILLIS } = {}) {
+  const question = JSON.stringify([route().parameters.tenant, key, enabled]);
+  const [state, setState] = useState(/** @type {Query<T> & { question?: string }} */ ({}));
+  const round = useRefreshes();
   useLayoutEffect(() => {
+    const call = callerOfTenant();
     let isWanted = true;
-    let timer;
+    let timer = 0;
     const later = () => {
-      timer = setTimeout(() => (document.hidden ? later() : ask()), POLL_MILLIS);
+      timer = setTimeout(() => (document.hidden ? later() : ask()), millis);
     };
     const ask = async () => {
-      const { data, error } = await call(action, { ...parameters, allowPartial: 1 }).then(
+      /** @type {Query<T>} */
+      const { data, error } = await load((action, parameters) => call(action, { ...parameters, allowPartial: 1 })).then(
         (data) => ({ data }),
-        (error) => ({ error }),
+        (thrown) => ({ error: errorOf(thrown) }),
       );
       if (!isWanted) {
         return;
@@ -52,4 +64,16 @@ export function useQuery(action, parameters = {}, { live = true, enabled = true 
     };
   }, [question, round]);
   return enabled ? state : {};
+}
+
+/**
+ * Returns the latest response to an action.
+ * @template {keyof Responses} A
+ * @param {A} action
+ * @param {Arguments} [parameters]
+ * @param {{ live?: boolean, enabled?: boolean }} [options]
+ * @returns {Query<Responses[A]>}
+ */
+export function useQuery(action, parameters = {}, options = {}) {
+  return usePolled([action, parameters], (call) => call(action, parameters), options);
 }

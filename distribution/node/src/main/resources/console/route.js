@@ -2,32 +2,61 @@
 
 import { useLayoutEffect, useState } from "./lib/preact.js";
 
-/** Returns the URL of a screen. Names are passed as query parameters so that they can contain any character. */
+/**
+ * Returns the URL of a screen, by default in the present tenant. Names are passed as query parameters so that they can
+ * contain any character.
+ * @param {string} screen
+ * @param {Record<string, string | number | undefined>} [parameters]
+ */
 export function link(screen, parameters = {}) {
-  const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value)).toString();
-  return query ? `#/${screen}?${query}` : `#/${screen}`;
+  const given = Object.entries({ tenant: route().parameters.tenant, ...parameters }).filter(([, value]) => value);
+  return `#/${screen}?${new URLSearchParams(given.map(([name, value]) => [name, `${value}`]))}`;
 }
 
+/** @returns {{ screen: string, parameters: Texts }} */
 export function route() {
-  const [, screen, query] = location.hash.match(/^#\/([^?]*)(.*)/) ?? [];
+  const [, screen = "", query] = location.hash.match(/^#\/([^?]*)(.*)/) ?? [];
   return { screen, parameters: Object.fromEntries(new URLSearchParams(query)) };
 }
 
-/** Stores the search or page in the URL without adding a browser history entry. */
-export function refine(changes) {
+/**
+ * Returns the present URL with some parameters changed.
+ * @param {Record<string, string | number | undefined>} changes
+ */
+export function refined(changes) {
   const { screen, parameters } = route();
-  location.replace(link(screen, { ...parameters, ...changes }));
+  return link(screen, { ...parameters, ...changes });
 }
 
+/**
+ * Changes parameters of the URL without adding a browser history entry.
+ * @param {Record<string, string | number | undefined>} changes
+ */
+export function refine(changes) {
+  location.replace(refined(changes));
+}
+
+/**
+ * @template {Event} E
+ * @param {string} name
+ * @param {(event: E) => unknown} listener
+ */
 export function useWindowEvent(name, listener) {
   useLayoutEffect(() => {
-    addEventListener(name, listener);
-    return () => removeEventListener(name, listener);
+    addEventListener(name, /** @type {EventListener} */ (listener));
+    return () => removeEventListener(name, /** @type {EventListener} */ (listener));
   });
 }
 
-export function useRoute() {
+/**
+ * Returns the route, after adding the user's tenant to a URL that has none.
+ * @param {string} ownTenant
+ */
+export function useRoute(ownTenant) {
   const [, setHash] = useState(location.hash);
   useWindowEvent("hashchange", () => setHash(location.hash));
+  if (!route().parameters.tenant) {
+    history.replaceState(null, "", link(route().screen || "overview", { ...route().parameters, tenant: ownTenant }));
+  }
   return route();
 }

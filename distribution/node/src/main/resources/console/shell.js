@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { html, useLayoutEffect, useRef } from "./lib/preact.js";
+import { NotFound } from "./parts/blocks.js";
 import { DialogHost } from "./parts/dialog.js";
-import { ClusterNotice, Toast } from "./parts/notices.js";
-import { TenantFilter, useTenant } from "./parts/tenants.js";
+import { ClusterNotice } from "./parts/notices.js";
+import { Outcomes } from "./parts/outcomes.js";
+import { TenantFilter } from "./parts/tenants.js";
 import { ThemeSwitch } from "./parts/theme.js";
 import { useQuery } from "./query.js";
 import { link, useRoute, useWindowEvent } from "./route.js";
@@ -16,9 +18,15 @@ import { Shards } from "./screens/shards.js";
 import { Tenants } from "./screens/tenants.js";
 import { Topic } from "./screens/topic.js";
 import { Topics } from "./screens/topics.js";
+import { UserScreen } from "./screens/user.js";
 import { Users } from "./screens/users.js";
 import { isSharded } from "./shards.js";
 
+/**
+ * A screen without a title shows the object that the URL names.
+ * @type {{ path: string, view: (props: ScreenProps) => View, title?: string, parent?: string,
+ *   isListed?: (session: Session, status?: Cluster) => boolean }[]}
+ */
 const SCREENS = [
   { path: "overview", view: Overview, title: "Overview" },
   { path: "queues", view: Queues, title: "Queues" },
@@ -30,39 +38,53 @@ const SCREENS = [
   { path: "shards", view: Shards, title: "Shards", isListed: (_session, status) => isSharded(status) },
   { path: "tenants", view: Tenants, title: "Tenants" },
   { path: "users", view: Users, title: "Users", isListed: (session) => session.seesCluster },
+  { path: "user", view: UserScreen, parent: "users" },
 ];
 
+/** @type {(typeof SCREENS)[0]} */
+const MISSING = { path: "", view: () => html`<${NotFound}>The console has no such screen.<//>`, title: "Not found" };
+
+/** @param {KeyboardEvent & { target: Element }} event */
 function focusSearch(event) {
-  const search = document.querySelector("input[type=search]");
+  const search = /** @type {HTMLElement | null} */ (document.querySelector("input[type=search]"));
   if (event.key === "/" && search && !event.target.closest("input, textarea, dialog")) {
     event.preventDefault();
     search.focus();
   }
 }
 
-/** The layout shared by all screens: header, navigation and notices. */
-export function Shell({ session, onLogOut }) {
-  const { screen: path, parameters } = useRoute();
-  const screen = SCREENS.find((one) => one.path === path && (one.title || parameters.name)) ?? SCREENS[0];
-  const place = link(screen.path, { name: parameters.name });
-  const [tenant, chooseTenant] = useTenant(session);
+/**
+ * The layout shared by all screens: header, navigation and notices.
+ * @param {{ firstSession: Session, onLogOut: () => void }} props
+ */
+export function Shell({ firstSession, onLogOut }) {
+  // The user's roles can change, and so can the user, by a login in another tab.
+  const session = useQuery("DescribeSession").data ?? firstSession;
+  const { screen: path, parameters } = useRoute(session.tenant);
+  const { tenant, name } = parameters;
+  const screen = SCREENS.find((one) => one.path === path && (one.title || name)) ?? MISSING;
+  const place = link(screen.path, { name });
   const cluster = useQuery("DescribeCluster");
-  const main = useRef();
+  const main = /** @type {{ current: HTMLElement }} */ (useRef());
   useWindowEvent("keydown", focusSearch);
   useLayoutEffect(() => {
-    document.title = `${screen.title ?? parameters.name} · QuorumMQ`;
-    main.current.focus();
+    document.title = `${screen.title ?? name} · ${tenant} · QuorumMQ`;
+    // The arrow keys in the tenant selector change the place with every step.
+    if (!document.activeElement?.matches("select")) {
+      main.current.focus();
+    }
     scrollTo(0, 0);
   }, [place]);
-  const menu = SCREENS.filter((one) => one.title && (one.isListed?.(session, cluster.data) ?? true));
-  const current = screen.parent ?? screen.path;
-  const entry = (one) => html`<a href=${link(one.path)} aria-current=${one.path === current}>${one.title}</a>`;
+  const current = screen.parent ?? (screen.path || "overview");
+  const menu = SCREENS.filter((one) => one.title && (one.isListed?.(session, cluster.data) ?? true)).map(
+    (one) => html`<a href=${link(one.path)} aria-current=${one.path === current}>${one.title}</a>`,
+  );
   return html`
     <header class="top">
       <a class="brand" href=${link("overview")}><img src="icon.svg" alt="" />QuorumMQ</a>
-      <nav class="tabs" aria-label="Screens">${menu.map(entry)}</nav>
+      <nav class="tabs" aria-label="Screens">${menu}</nav>
       <div class="row account">
-        <${TenantFilter} session=${session} tenant=${tenant} isSharded=${isSharded(cluster.data)} onChoice=${chooseTenant} />
+        <${TenantFilter} session=${session} tenant=${tenant} isSharded=${isSharded(cluster.data)} screen=${current} />
         <span class="muted cut" title=${session.user}>${session.user}</span>
         <${ThemeSwitch} />
         <button onClick=${onLogOut}>Log out</button>
@@ -70,11 +92,10 @@ export function Shell({ session, onLogOut }) {
     </header>
     <main ref=${main} tabindex="-1">
       <${ClusterNotice} cluster=${cluster} />
-      <div class="stack" key=${tenant + place}>
-        <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant}
-          onTenantChoice=${chooseTenant} />
+      <div class="stack" key=${place + session.user}>
+        <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant} />
         <${DialogHost} />
       </div>
     </main>
-    <${Toast} />`;
+    <${Outcomes} />`;
 }

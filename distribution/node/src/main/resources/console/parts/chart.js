@@ -10,11 +10,18 @@ const HEIGHT = 170;
 const SECONDS_MIN = 20;
 const TONES = ["accent", "good", "warn"];
 const COMPACT = new Intl.NumberFormat("en", { notation: "compact", maximumFractionDigits: 2 });
-const clock = (seconds) => new Date(seconds * 1000).toLocaleTimeString("sv");
+const clock = (/** @type {number} */ seconds) => new Date(seconds * 1000).toLocaleTimeString("sv");
 
+/**
+ * @param {HTMLElement} element
+ * @param {string[]} lines
+ * @param {(index: number | null) => void} onPoint
+ * @returns {ConstructorParameters<typeof uPlot>[0]}
+ */
 function options(element, lines, onPoint) {
   // A canvas cannot use CSS variables, so read the theme colors from the legend markers and the element itself.
-  const colour = (n) => getComputedStyle(element.nextSibling.children[n], "::before").backgroundColor;
+  const markers = /** @type {Element} */ (element.nextElementSibling).children;
+  const colour = (/** @type {number} */ n) => getComputedStyle(markers[n], "::before").backgroundColor;
   const axis = {
     stroke: () => getComputedStyle(element).color,
     ticks: { show: false },
@@ -27,7 +34,7 @@ function options(element, lines, onPoint) {
     cursor: { y: false, drag: { x: false }, points: { show: false } },
     hooks: { setCursor: [({ cursor }) => onPoint(cursor.idx)] },
     scales: {
-      x: { range: ({ data: [times] }) => [Math.min(times[0], times.at(-1) - SECONDS_MIN), times.at(-1)] },
+      x: { range: ({ data: [times] }) => [Math.min(times[0], times[times.length - 1] - SECONDS_MIN), times.at(-1)] },
       y: { range: (_plot, _min, max) => [0, Math.max(4, max * 1.15)] },
     },
     axes: [
@@ -49,11 +56,13 @@ function options(element, lines, onPoint) {
 /**
  * A time-series chart of up to three lines. `lines` maps each name to a function of the current and the previous
  * sample.
+ * @template {Sample} T
+ * @param {{ title: string, history: T[], lines: Record<string, (now: T, before?: T) => number | null> }} props
  */
 export function Chart({ title, history, lines }) {
-  const element = useRef();
-  const plot = useRef();
-  const [pointedAt, point] = useState(null);
+  const element = /** @type {{ current: HTMLElement }} */ (useRef());
+  const plot = /** @type {{ current: uPlot }} */ (useRef());
+  const [pointedAt, point] = useState(/** @type {number | null} */ (null));
   const names = Object.keys(lines);
   const values = names.map((name) => history.map((sample, n) => lines[name](sample, history[n - 1])));
   const data = [history.map((sample) => sample.timeMillis / 1000), ...values];
@@ -70,6 +79,7 @@ export function Chart({ title, history, lines }) {
   }, []);
   useLayoutEffect(() => plot.current.setData(data), [history]);
   useWindowEvent("themechange", () => plot.current.redraw());
+  /** @type {(name: string, n: number) => View} */
   const entry = (name, n) =>
     html`<span class="mark ${TONES[n]}">${name} <b>${number(values[n].at(pointedAt ?? -1))}</b></span>`;
   const first = history[0].timeMillis;

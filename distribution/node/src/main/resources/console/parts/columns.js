@@ -4,7 +4,14 @@ import { age, backlog, time } from "../format.js";
 import { badge } from "./blocks.js";
 import { figures } from "./table.js";
 
-/** Columns shared by the queue and topic lists. */
+/**
+ * Columns shared by the queue and topic lists.
+ * @template {Counts} Row
+ * @param {number} nowMillis
+ * @param {(row: Row, total: keyof Row) => number | null} rate
+ * @param {keyof Row} incomingTotal
+ * @returns {Column<Row>[]}
+ */
 export function countColumns(nowMillis, rate, incomingTotal, delayedTitle = "Delayed") {
   return [
     { title: "Messages", cell: backlog, look: "figure", sort: "messages" },
@@ -18,7 +25,10 @@ export function countColumns(nowMillis, rate, incomingTotal, delayedTitle = "Del
   ];
 }
 
-/** Columns shared by the connection and consumer lists. */
+/**
+ * Columns shared by the connection and consumer lists.
+ * @type {Column<ClientRow>[]}
+ */
 export const CLIENT_COLUMNS = [
   { title: "User", cell: (row) => row.user, look: "name" },
   { title: "Protocol", cell: (row) => badge(row.protocol === "CMQ" ? "HTTP" : row.protocol) },

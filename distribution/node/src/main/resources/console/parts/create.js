@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { call } from "../api.js";
+import { CallError } from "../api.js";
+import { nameText } from "../format.js";
 import { html } from "../lib/preact.js";
 import { link } from "../route.js";
 import { openDialog } from "./dialog.js";
 import { Field } from "./form.js";
 
-/** Opens the dialog that creates a queue or topic. `what` is "Queue" or "Topic", as in the action names. */
+/** @param {"Queue" | "Topic"} what */
 export function askToCreate(what) {
   const noun = what.toLowerCase();
   const filter = html`
@@ -18,13 +19,17 @@ export function askToCreate(what) {
     title: `New ${noun}`,
     submit: "Create",
     body: html`
-      <${Field} label="Name" name="name" hint="You can set limits later in the Attributes tab." required />
+      <${Field} label="Name" name="name" parameter="${noun}Name" required
+        hint="You can set limits later in the Attributes tab." />
       ${what === "Topic" && filter}`,
-    perform: async ({ name, filterType }) => {
-      const action = filterType === "2" ? "CreateTopic" : `Declare${what}`;
+    perform: async ({ values: { name, filterType }, call, go }) => {
+      const action = filterType === "2" ? "CreateTopic" : /** @type {const} */ (`Declare${what}`);
       const { created } = await call(action, { [`${noun}Name`]: name, filterType });
-      location.assign(link(noun, { name }));
-      return created === 0 ? `${name} already exists.` : `Created ${name}.`;
+      if (created === 0) {
+        throw new CallError(`A ${noun} with this name already exists.`, { parameter: "name" });
+      }
+      go(link(noun, { name }));
+      return `Created ${nameText(name)}.`;
     },
   });
 }

@@ -1,43 +1,47 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { html, useLayoutEffect, useRef, useState } from "../lib/preact.js";
-import { refresh } from "../query.js";
-import { useWindowEvent } from "../route.js";
+import { route, useWindowEvent } from "../route.js";
 import { Form } from "./form.js";
-import { tell } from "./notices.js";
+import { act } from "./outcomes.js";
 
 /**
- * Opens the dialog { title, body }, replacing any open dialog. If `submit` (the button label) is set, the dialog is a
- * form: `perform` receives its values and may return a confirmation message.
+ * Opens a dialog, replacing any open one.
+ * @param {DialogSpec} dialog
  */
 export function openDialog(dialog) {
   dispatchEvent(new CustomEvent("dialog", { detail: dialog }));
 }
 
-function Dialog({ title, body, submit, danger, wide, perform, onClosed }) {
-  const element = useRef();
-  useLayoutEffect(() => element.current.showModal(), []);
+/** @param {DialogSpec & { onClosed: () => void }} props */
+export function Dialog({ title, body, submit, danger, wide, isGlobal, perform, onClosed }) {
+  const element = /** @type {{ current: HTMLDialogElement | null }} */ (useRef());
+  useLayoutEffect(() => {
+    element.current?.showModal();
+    // The browser would choose the first button, which may disappear, as that of a count does.
+    const input = /** @type {HTMLElement | null} */ (element.current?.querySelector(".field > [name]"));
+    (input ?? element.current)?.focus();
+  }, []);
   const close = () => element.current?.close();
-  const submitted = async (values) => {
-    const done = await perform(values);
-    close();
-    refresh();
-    if (done) {
-      tell(done);
-    }
-  };
+  const isOpen = () => Boolean(element.current?.open);
+  /** @type {(values: Texts, edits: Texts) => Promise<void>} */
+  const submitted = (values, edits) =>
+    act(title, async (task) => perform?.({ ...task, values, edits }), { isOpen, close, isGlobal });
   const content = submit
     ? html`<${Form} submit=${submit} danger=${danger} onSubmit=${submitted} onCancel=${close}>${body}<//>`
     : html`${body}<div class="row end"><button onClick=${close}>Close</button></div>`;
   return html`
-    <dialog ref=${element} class=${wide ? "wide" : ""} aria-label=${title} onClose=${onClosed}>
-      <div class="stack"><h2>${title}</h2>${content}</div>
+    <dialog ref=${element} tabindex="-1" class=${wide ? "wide" : ""} aria-label=${title} onClose=${onClosed}>
+      <div class="stack">
+        <div><h2>${title}</h2>${!isGlobal && html`<p class="muted">Tenant <b>${route().parameters.tenant}</b></p>`}</div>
+        ${content}
+      </div>
     </dialog>`;
 }
 
 export function DialogHost() {
-  const [dialog, setDialog] = useState(null);
-  useWindowEvent("dialog", (event) => setDialog(event.detail));
+  const [dialog, setDialog] = useState(/** @type {DialogSpec | null} */ (null));
+  useWindowEvent("dialog", (/** @type {CustomEvent} */ { detail }) => setDialog(detail));
   const closed = () => setDialog((open) => (open === dialog ? null : open));
   return dialog && html`<${Dialog} key=${dialog} ...${dialog} onClosed=${closed} />`;
 }

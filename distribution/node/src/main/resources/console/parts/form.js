@@ -1,38 +1,156 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { html, useLayoutEffect, useRef, useState } from "../lib/preact.js";
-import { Problem } from "./notices.js";
+import { CallError, errorOf, sentence } from "../api.js";
+import { createContext, html, useContext, useLayoutEffect, useRef, useState } from "../lib/preact.js";
+import { outcomeOf } from "./outcomes.js";
 
-/** A labeled input that keeps the typed text when the screen is rendered again. */
-export function Field({ label, hint, as = "input", initial, children, ...attributes }) {
-  const input = useRef();
-  useLayoutEffect(() => {
-    if (initial !== undefined) {
-      input.current.value = initial;
-    }
-  }, [initial]);
-  return html`
-    <label class="field">
-      <span>${label}</span>
-      <${as} ref=${input} autocomplete="off" autocapitalize="off" ...${attributes}>${children}<//>
-      ${hint && html`<small class="muted">${hint}</small>`}
-    </label>`;
+/**
+ * @typedef {{ input: HTMLInputElement, parameters: string[], read: () => string, isEdited: () => boolean }} Entry
+ * @typedef {{ entries: Set<Entry>, error?: CallError, faulty?: HTMLInputElement }} FormState
+ */
+
+const FormContext = createContext(/** @type {FormState} */ ({ entries: new Set() }));
+let fieldCount = 0;
+
+/** @param {CallError} error */
+function ruleOf({ allowed: { rule }, message }) {
+  return rule ? `This is not accepted. Allowed: ${sentence(rule)}` : message;
 }
 
-/** A drop-down list for a flag, whose value is "0" or "1". */
+/**
+ * A labeled input of a form. It follows `initial`, except that a form with a revision keeps an edit and tells of the change.
+ * @param {object} props
+ * @param {string} props.label
+ * @param {string} props.name
+ * @param {string} [props.parameter] The parameter whose errors it shows, besides that of its name.
+ * @param {View} [props.hint]
+ * @param {string} [props.as]
+ * @param {string} [props.initial]
+ * @param {(text: string) => string} [props.parse] Converts the text to the form's value, or throws a CallError.
+ * @param {(error: CallError) => string | undefined} [props.explain] Words an error of the server.
+ * @param {View} [props.children]
+ */
+export function Field({
+  label,
+  parameter,
+  hint,
+  as = "input",
+  initial,
+  parse = String,
+  explain,
+  children,
+  ...attributes
+}) {
+  const { entries, error, faulty } = useContext(FormContext);
+  const input = /** @type {{ current: HTMLInputElement }} */ (useRef());
+  const [id] = useState(`field-${++fieldCount}`);
+  const [isOvertaken, setOvertaken] = useState(false);
+  // This is `initial` as the input has normalized it.
+  const base = /** @type {{ current?: string }} */ (useRef());
+  const differsFrom = (text = input.current.value) => {
+    try {
+      return input.current.value !== text && parse(input.current.value) !== parse(text);
+    } catch {
+      return true;
+    }
+  };
+  useLayoutEffect(() => {
+    const isOfSettings = Boolean(input.current.form?.ifRevision);
+    const keepsEdit = isOfSettings && differsFrom(base.current) && differsFrom(initial);
+    if (initial !== undefined && !keepsEdit) {
+      input.current.value = initial;
+    }
+    base.current = keepsEdit ? initial : input.current.value;
+    setOvertaken(keepsEdit);
+  }, [initial]);
+  useLayoutEffect(() => {
+    const entry = {
+      input: input.current,
+      parameters: [attributes.name, parameter ?? attributes.name],
+      read: () => parse(input.current.value),
+      isEdited: () => differsFrom(base.current),
+    };
+    entries.add(entry);
+    return () => entries.delete(entry);
+  });
+  const problem = error && faulty === input.current && (explain?.(error) ?? ruleOf(error));
+  return html`
+    <div class="field">
+      <label for=${id}>${label}</label>
+      <${as} ref=${input} id=${id} autocomplete="off" autocapitalize="off" aria-invalid=${Boolean(problem)}
+        aria-describedby="${id}-notes" ...${attributes}>${children}<//>
+      <div id="${id}-notes">
+        ${problem && html`<p class="toned bad" role="alert">${problem}</p>`}
+        ${isOvertaken && html`<p class="toned warn">Someone else has changed this to: ${initial || "empty"}</p>`}
+        ${hint && html`<small class="muted">${hint}</small>`}
+      </div>
+    </div>`;
+}
+
+/**
+ * A drop-down list for a flag, whose value is "0" or "1".
+ * @param {object} attributes
+ */
 export function Switch(attributes) {
   return html`<${Field} as="select" ...${attributes}><option value="0">off</option><option value="1">on</option><//>`;
 }
 
-/** Returns those of a form's values that differ from the initial ones. An emptied input becomes "none". */
-export function changesOf(initial, values) {
-  const changed = Object.keys(initial).filter((name) => name in values && values[name] !== initial[name]);
-  return Object.fromEntries(changed.map((name) => [name, values[name] || "none"]));
+/**
+ * Adds `ifRevision` to a form's values, so that the server rejects a change of settings that the form has not shown.
+ * @param {{ of: { revision?: string } }} props
+ */
+export function Revision({ of }) {
+  return of.revision && html`<input type="hidden" name="ifRevision" value=${of.revision} />`;
 }
 
-/** A form that passes its values to `onSubmit`, prevents concurrent submissions and shows any error. */
+/**
+ * Converts a form's edits to the parameters of a change, in which an emptied input is "none".
+ * @param {Texts} edits
+ * @returns {Texts}
+ */
+export function settingsOf(edits) {
+  return Object.fromEntries(Object.entries(edits).map(([name, value]) => [name, value || "none"]));
+}
+
+/** @param {Texts} edits */
+export function requireEdits(edits) {
+  if (Object.keys(edits).length === 0) {
+    throw new CallError("You have not changed anything.");
+  }
+}
+
+/**
+ * @param {HTMLFormElement} form
+ * @param {Set<Entry>} entries
+ */
+function read(form, entries) {
+  const values = /** @type {Texts} */ (Object.fromEntries(new FormData(form)));
+  /** @type {Texts} */
+  const edits = {};
+  for (const { input, read, isEdited } of entries) {
+    if (!input.disabled && input.type !== "file") {
+      try {
+        values[input.name] = read();
+      } catch (error) {
+        throw new CallError(errorOf(error).message, { parameter: input.name });
+      }
+      if (isEdited()) {
+        edits[input.name] = values[input.name];
+      }
+    }
+  }
+  return { values, edits };
+}
+
+/**
+ * Passes all values and the edited ones to `onSubmit`, prevents concurrent submissions, and shows an error at its field.
+ * @param {{ submit: string, danger?: boolean, onSubmit: (values: Texts, edits: Texts) => unknown,
+ *   onCancel?: () => void, look?: string, children: View }} props
+ */
 export function Form({ submit, danger, onSubmit, onCancel, look = "stack", children }) {
-  const [{ isBusy, error }, setState] = useState({});
+  const [entries] = useState(/** @type {Set<Entry>} */ (new Set()));
+  const [{ isBusy, error, faulty }, setState] = useState(/** @type {Partial<FormState> & { isBusy?: true }} */ ({}));
+  /** @param {SubmitEvent & { target: HTMLFormElement }} event */
   const submitted = async (event) => {
     event.preventDefault();
     if (isBusy) {
@@ -40,18 +158,26 @@ export function Form({ submit, danger, onSubmit, onCancel, look = "stack", child
     }
     setState({ isBusy: true });
     try {
-      await onSubmit(Object.fromEntries(new FormData(event.target)));
+      const { values, edits } = read(event.target, entries);
+      await onSubmit(values, edits);
       setState({});
-    } catch (error) {
-      setState({ error });
+    } catch (thrown) {
+      const error = errorOf(thrown);
+      const faulty = [...entries].find(({ parameters }) => parameters.includes(error.parameter ?? ""))?.input;
+      faulty?.closest("details")?.setAttribute("open", "");
+      faulty?.focus();
+      setState({ error, faulty });
     }
   };
+  const outcome = error && !faulty && outcomeOf(error);
+  const unknown = error?.isUnknown && html`<b>The outcome is unknown. </b>`;
   return html`
     <form class=${look} onSubmit=${submitted}>
-      ${children}
-      <${Problem} error=${error} />
+      <${FormContext.Provider} value=${{ entries, error, faulty }}>${children}<//>
+      ${outcome && html`<p class="notice ${unknown ? "warn" : "bad"}" role="alert">${unknown}${outcome.text}</p>`}
       <div class="row end">
-        ${onCancel && html`<button type="button" onClick=${onCancel}>Cancel</button>`}
+        ${isBusy && onCancel && html`<span class="muted grow">Working. This continues if you close the dialog.</span>`}
+        ${onCancel && html`<button type="button" onClick=${onCancel}>${isBusy || unknown ? "Close" : "Cancel"}</button>`}
         <button class=${danger ? "primary danger" : "primary"} aria-disabled=${Boolean(isBusy)}>${submit}</button>
       </div>
     </form>`;

@@ -4,26 +4,35 @@ import { number } from "../format.js";
 import { html, useLayoutEffect, useRef } from "../lib/preact.js";
 import { useQuery } from "../query.js";
 import { refine, route } from "../route.js";
-import { Answered, Card } from "./blocks.js";
-import { Table } from "./table.js";
+import { answered, Card } from "./blocks.js";
 
 const PAGE_ROWS = 50;
 const TYPING_MILLIS = 200;
 
-/** Returns the search, sort and paging parameters from the URL. */
-export function page() {
-  const { search, offset, sort } = route().parameters;
-  return { searchWord: search, offset: Number(offset) || 0, limit: PAGE_ROWS, sort };
+/**
+ * Returns the search, sort and paging parameters from the URL.
+ * @param {string} [prefix] Distinguishes a further list of a screen, which has no search.
+ */
+export function page(prefix = "") {
+  const { [`${prefix}search`]: searchWord, [`${prefix}offset`]: offset, [`${prefix}sort`]: sort } = route().parameters;
+  return { searchWord, offset: Number(offset) || 0, limit: PAGE_ROWS, sort };
 }
 
-/** Queries a list that the server filters, sorts and paginates. */
-export function useList(action, parameters) {
-  return useQuery(action, { ...page(), ...parameters });
+/**
+ * Queries a list that the server filters, sorts and paginates.
+ * @template {keyof Responses} A
+ * @param {A} action
+ * @param {Arguments} [parameters]
+ * @param {string} [prefix]
+ */
+export function useList(action, parameters, prefix) {
+  return useQuery(action, { ...page(prefix), ...parameters });
 }
 
+/** @param {{ word?: string }} props */
 function Search({ word = "" }) {
-  const input = useRef();
-  const timer = useRef();
+  const input = /** @type {{ current: HTMLInputElement }} */ (useRef());
+  const timer = useRef(0);
   useLayoutEffect(() => () => clearTimeout(timer.current), []);
   useLayoutEffect(() => {
     if (document.activeElement !== input.current) {
@@ -38,35 +47,41 @@ function Search({ word = "" }) {
     onInput=${typed} />`;
 }
 
-export function Pager({
-  offset,
-  limit = PAGE_ROWS,
-  shown,
-  total,
-  more = offset + shown < total,
-  onTurn = (to) => refine({ offset: to }),
-}) {
-  const range = `${number(offset + 1)}–${number(offset + shown)}${total ? ` of ${number(total)}` : ""}`;
+/**
+ * @param {number} total
+ * @param {string} prefix
+ */
+function pager(total, prefix) {
+  const { offset } = page(prefix);
+  const end = Math.min(total, offset + PAGE_ROWS);
+  const turn = (/** @type {number} */ by) => refine({ [`${prefix}offset`]: Math.max(0, offset + by) });
   return (
-    (offset > 0 || more) &&
+    (offset > 0 || end < total) &&
     html`
       <div class="row end">
-        <span class="muted">${shown > 0 && range}</span>
-        <button disabled=${offset === 0} onClick=${() => onTurn(Math.max(0, offset - limit))}>Previous</button>
-        <button disabled=${!more} onClick=${() => onTurn(offset + limit)}>Next</button>
+        <span class="muted">${offset < end && `${number(offset + 1)}–${number(end)} of ${number(total)}`}</span>
+        <button disabled=${offset === 0} onClick=${() => turn(-PAGE_ROWS)}>Previous</button>
+        <button disabled=${end === total} onClick=${() => turn(PAGE_ROWS)}>Next</button>
       </div>`
   );
 }
 
-/** A table with search and pagination. Its rows come from the member `list` of the response. */
-export function List({ title, query, list, empty, ...table }) {
-  const { searchWord, offset } = page();
+/**
+ * A card with a search, the view of one page, and pagination.
+ * @template {{ totalCount: number }} T
+ * @param {Query<T>} query
+ * @param {(data: T) => View} view
+ * @param {{ title?: string, prefix?: string }} [options]
+ */
+export function list(query, view, { title, prefix = "" } = {}) {
+  const { searchWord, offset } = page(prefix);
+  /** @param {T} data */
   const rows = (data) => html`
-    <${Table} ...${table} rows=${data[list]} empty=${searchWord || offset ? "No results found." : empty} />
-    <${Pager} offset=${offset} shown=${data[list].length} total=${data.totalCount} />`;
+    ${(searchWord || offset) && offset >= data.totalCount ? html`<p class="empty">No results found.</p>` : view(data)}
+    ${pager(data.totalCount, prefix)}`;
   return html`
     <${Card} title=${title}>
-      <${Search} word=${searchWord} />
-      <${Answered} query=${query}>${rows}<//>
+      ${!prefix && html`<${Search} word=${searchWord} />`}
+      ${answered(query, rows)}
     <//>`;
 }

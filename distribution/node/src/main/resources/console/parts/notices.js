@@ -1,28 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { html, useEffect, useRef, useState } from "../lib/preact.js";
-import { link, useWindowEvent } from "../route.js";
+import { link } from "../route.js";
 import { isSharded, leaderless, leaderOf, shardNames } from "../shards.js";
 
-const TOAST_MILLIS = 6000;
 const THIS_MACHINE = /^(0\.0\.0\.0|\[::1?]|127\.[\d.]+|localhost)$/;
 
-/** Briefly shows a confirmation message. */
-export function tell(text) {
-  dispatchEvent(new CustomEvent("toast", { detail: { text } }));
-}
-
-export function Toast() {
-  const [toast, setToast] = useState(null);
-  useWindowEvent("toast", (event) => setToast(event.detail));
-  useEffect(() => {
-    // The timer can still fire after the next toast has appeared, because effects run only after painting.
-    const timer = setTimeout(() => setToast((shown) => (shown === toast ? null : shown)), TOAST_MILLIS);
-    return () => clearTimeout(timer);
-  }, [toast]);
-  return html`<div role="status">${toast && html`<p class="toast">${toast.text}</p>`}</div>`;
-}
-
+/** @param {{ error?: CallError | false }} props */
 export function Problem({ error }) {
   return error && html`<p class="notice bad" role="alert">${error.message}</p>`;
 }
@@ -30,9 +14,10 @@ export function Problem({ error }) {
 /**
  * Returns the console URL of a node. A wildcard or loopback host is replaced, because the node reports its bind address
  * and the session cookie is valid for only one host name.
+ * @param {Replica} node
  */
 function consoleOf(node) {
-  const url = new URL(node.console);
+  const url = new URL(node.console ?? "");
   if (THIS_MACHINE.test(url.hostname)) {
     const host = node.address.replace(/:\d+$/, "");
     url.hostname = THIS_MACHINE.test(host) ? location.hostname : host;
@@ -41,6 +26,7 @@ function consoleOf(node) {
   return url;
 }
 
+/** @param {{ nodes: Replica[] }} props */
 function NodeGone({ nodes }) {
   const others = nodes.filter((node) => node.console?.startsWith("http") && consoleOf(node).host !== location.host);
   return html`
@@ -50,6 +36,7 @@ function NodeGone({ nodes }) {
     </p>`;
 }
 
+/** @param {{ status: Cluster }} props */
 function NoLeader({ status }) {
   if (!isSharded(status)) {
     return html`
@@ -66,10 +53,14 @@ function NoLeader({ status }) {
     </p>`;
 }
 
-/** Returns a description of the latest leader changes, or null, and a function that dismisses it. */
+/**
+ * Returns a description of the latest leader changes, if any, and a function that dismisses it.
+ * @param {Cluster | undefined} status
+ * @returns {[string, () => void]}
+ */
 function useLeaderChange(status) {
   const known = useRef(new Map());
-  const [change, setChange] = useState(null);
+  const [change, setChange] = useState("");
   useEffect(() => {
     const changes = [];
     for (const shard of status?.shards ?? []) {
@@ -84,10 +75,13 @@ function useLeaderChange(status) {
       setChange(`${changes.join(" ")} Moves that were running ${isSharded(status) ? "there " : ""}have stopped.`);
     }
   }, [status]);
-  return [change, () => setChange(null)];
+  return [change, () => setChange("")];
 }
 
-/** Shows a notice when this node is unreachable, when a shard has no leader, or when a leader has changed. */
+/**
+ * Shows a notice when this node is unreachable, when a shard has no leader, or when a leader has changed.
+ * @param {{ cluster: Query<Cluster> }} props
+ */
 export function ClusterNotice({ cluster: { data: status, error } }) {
   const [change, dismiss] = useLeaderChange(status);
   if (error?.status === 0) {

@@ -3,8 +3,9 @@
 import { bytes, duration } from "../format.js";
 import { html } from "../lib/preact.js";
 import { badge, Card } from "./blocks.js";
-import { Table } from "./table.js";
+import { table } from "./table.js";
 
+/** @param {PlacedNode} node */
 function stateOf({ draining, silenceSeconds, shards, leads }) {
   if (silenceSeconds > 0) {
     return badge(`${draining ? "draining, " : ""}unreachable for ${duration(silenceSeconds)}`, "bad");
@@ -15,6 +16,7 @@ function stateOf({ draining, silenceSeconds, shards, leads }) {
   return badge("ok", "good");
 }
 
+/** @param {ReplicaMove} move */
 function progressOf({ isRunning, to, copiedBytes, totalBytes }) {
   if (!isRunning) {
     return "planned";
@@ -25,6 +27,7 @@ function progressOf({ isRunning, to, copiedBytes, totalBytes }) {
   return `${Math.min(100, Math.floor((100 * copiedBytes) / totalBytes))}% of ${bytes(totalBytes)}`;
 }
 
+/** @type {Column<PlacedNode>[]} */
 const NODE_COLUMNS = [
   { title: "Node", cell: ({ node }) => node, look: "name" },
   { title: "Zone", cell: ({ zone }) => zone },
@@ -32,6 +35,8 @@ const NODE_COLUMNS = [
   { title: "Data shards", cell: ({ shards }) => shards.join(", ") || "None" },
   { title: "Leader of", cell: ({ leads }) => leads.map((shard) => `shard ${shard}`).join(", "), look: "text" },
 ];
+
+/** @type {Column<ReplicaMove>[]} */
 const MOVE_COLUMNS = [
   { title: "Shard", cell: ({ shard }) => `Shard ${shard}`, look: "name" },
   { title: "From", cell: ({ from }) => from },
@@ -40,7 +45,10 @@ const MOVE_COLUMNS = [
   { title: "Reason", cell: ({ reason }) => reason, look: "text" },
 ];
 
-/** Shows which nodes have the data shards, the planner's moves and obstacles, and the next automatic split. */
+/**
+ * Shows which nodes have the data shards, the planner's moves and obstacles, and the next automatic split.
+ * @param {{ placement: globalThis.Placement }} props
+ */
 export function Placement({ placement }) {
   const { copies, maintenanceSeconds, nodes, running, planned, autoSplit } = placement;
   const obstacles = [...placement.obstacles, ...(autoSplit?.obstacles ?? [])];
@@ -60,7 +68,7 @@ export function Placement({ placement }) {
     ${obstacles.length > 0 && blocked}
     <${Card} title="Nodes">
       <p class="muted">Replicas of each data shard: ${replicas}. Every node has shard 0.</p>
-      <${Table} columns=${NODE_COLUMNS} rows=${nodes} />
+      ${table(NODE_COLUMNS, nodes)}
     <//>
-    ${moves.length > 0 && html`<${Card} title="Replica moves"><${Table} columns=${MOVE_COLUMNS} rows=${moves} /><//>`}`;
+    ${moves.length > 0 && html`<${Card} title="Replica moves">${table(MOVE_COLUMNS, moves)}<//>`}`;
 }

@@ -1,75 +1,104 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { number } from "../format.js";
+import { CallError } from "../api.js";
+import { number, time } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Field } from "./form.js";
 
-/** Units, largest first. Each has its size, its plural, its singular and other accepted spellings. */
+/** @type {Unit[]} */
 export const SECONDS = [
   [31_536_000, "years", "year", "y"],
   [86_400, "days", "day", "d"],
   [3600, "hours", "hour", "h"],
-  [60, "minutes", "minute", "min"],
-  [1, "seconds", "second", "s", ""],
+  [60, "minutes", "minute", "min", "m"],
+  [1, "seconds", "second", "s"],
 ];
+
+/** @type {Unit[]} */
 export const MILLISECONDS = [
-  ...SECONDS.slice(1).map(([size, ...names]) => [size * 1000, ...names]),
+  ...SECONDS.slice(1).map((unit) => /** @type {Unit} */ (unit.with(0, unit[0] * 1000))),
   [1, "milliseconds", "millisecond", "ms"],
 ];
+/** @type {Unit[]} */
 export const BYTES = [
   [2 ** 30, "GiB", "GiB", "GB"],
   [2 ** 20, "MiB", "MiB", "MB"],
   [2 ** 10, "KiB", "KiB", "KB"],
-  [1, "bytes", "byte", "B", ""],
+  [1, "bytes", "byte", "B"],
 ];
-export const MESSAGES = [[1, "messages", "message", ""]];
+/** @type {Unit[]} */
+export const MESSAGES = [[1, "messages", "message"]];
+/** @type {Unit[]} */
 const NO_UNIT = [[1, "", ""]];
 
 /** A comma only separates thousands, so that "1,5 days" is rejected instead of being read as 15 days. */
 const NUMBER_AND_UNIT = /^((?:\d{1,3}(?:,\d{3})+|\d+)(?:\.\d+)?)\s*([a-z]*)$/;
 
 /**
- * Formats the value of a quantity in the largest unit that keeps it exact. A quantity is { label, units, min, max,
- * unset, hint, isDecimal }, where `unset` describes the empty value. The range is only a hint, because the server validates it.
+ * Formats a value in the largest unit that keeps it exact.
+ * @param {Omit<Quantity, "label">} quantity
+ * @param {string | number} text The value in the smallest unit, or empty if it is unset.
  */
-export function quantityText({ units = NO_UNIT, unset = "no limit", isDecimal = false }, value) {
-  if (value === "" || isDecimal) {
-    return `${value}` || unset;
+export function quantityText({ units = NO_UNIT, unset = "no limit", isDecimal = false }, text) {
+  if (text === "" || isDecimal) {
+    return `${text}` || unset;
   }
-  const [size, plural, singular] = units.find(([size]) => value >= size && value % size === 0) ?? units.at(-1);
+  const value = Number(text);
+  const [size, plural, singular] =
+    units.find(([size]) => value >= size && value % size === 0) ?? units[units.length - 1];
   return `${number(value / size)} ${value / size === 1 ? singular : plural}`.trim();
 }
 
-/** Returns an input for each quantity. The values are strings in the smallest unit, and empty if they are unset. */
-export function quantityFields(quantities, values) {
-  return Object.entries(quantities).map(([name, quantity]) => {
-    const text = (value) => quantityText(quantity, value);
-    const { label, min, max, hint = max && `${text(min)} to ${text(max)}` } = quantity;
-    return html`<${Field} label=${label} hint=${hint} name=${name} title=${name} placeholder=${text("")}
-      initial=${values[name] && text(values[name])} />`;
-  });
-}
-
-/** Returns the values of a form with its quantities converted to their smallest unit. */
-export function parseQuantities(quantities, values) {
-  const parsed = Object.entries(quantities).map(([name, quantity]) => [name, parse(quantity, values[name])]);
-  return { ...values, ...Object.fromEntries(parsed) };
-}
-
+/**
+ * @param {Quantity} quantity
+ * @param {string} input
+ */
 function parse(quantity, input) {
-  const { label, units = NO_UNIT } = quantity;
+  const { units = NO_UNIT } = quantity;
   const text = input.trim().toLowerCase();
-  if (["", "none", quantityText(quantity, "")].includes(text)) {
+  if (["", "none", quantityText(quantity, "").toLowerCase()].includes(text)) {
     return "";
   }
   const [, digits = "", unit] = NUMBER_AND_UNIT.exec(text) ?? [];
-  const [size] = units.find(([, ...names]) => names.some((name) => name.toLowerCase() === unit)) ?? [];
+  const [size = unit === "" ? 1 : Number.NaN] =
+    units.find(([, ...names]) => names.some((name) => name.toLowerCase() === unit)) ?? [];
   // Rounding removes the floating-point error of a value such as 1.1 hours.
-  const value = Number((digits.replaceAll(",", "") * size).toFixed(6));
+  const value = Number((Number(digits.replaceAll(",", "")) * size).toFixed(6));
   if (!(quantity.isDecimal ? Number.isFinite(value) : Number.isSafeInteger(value))) {
     const names = units.map(([, plural]) => plural).join(", ");
     const kind = quantity.isDecimal ? "number" : "whole number";
-    throw new Error(`${label}: "${input}" is not valid. Enter a ${kind}${names && ` with a unit (${names})`}.`);
+    throw new CallError(`"${input}" is not valid. Enter a ${kind}${names && ` of ${names}`}.`);
   }
   return `${value}`;
+}
+
+/**
+ * Returns an input with units for each quantity. Their values, and plain numbers, are in the smallest unit.
+ * @param {Record<string, Quantity>} quantities
+ * @param {Texts} [values]
+ */
+export function quantityFields(quantities, values = {}) {
+  return Object.entries(quantities).map(([name, quantity]) => {
+    const text = (/** @type {string | number} */ value) => quantityText(quantity, value);
+    /** @param {{ min?: number, max?: number }} range */
+    const rangeOf = ({ min = 0, max }) => {
+      const isOpen = max === undefined || !Number.isSafeInteger(Math.ceil(max));
+      return isOpen ? `at least ${text(min)}` : `${text(min)} to ${text(max)}`;
+    };
+    const { label, hint = quantity.max && rangeOf(quantity) } = quantity;
+    /** @param {CallError} error */
+    const explain = ({ allowed }) => (allowed.min === undefined ? undefined : `Enter ${rangeOf(allowed)}.`);
+    return html`<${Field} label=${label} hint=${hint} name=${name} placeholder=${text("")} explain=${explain}
+      parse=${(/** @type {string} */ input) => parse(quantity, input)} initial=${values[name] ? text(values[name]) : ""} />`;
+  });
+}
+
+/**
+ * An input for a time in the browser's time zone, whose value is in Unix milliseconds.
+ * @param {{ millis?: string | number }} props
+ */
+export function Moment({ millis, ...attributes }) {
+  const parse = (/** @type {string} */ text) => text && `${new Date(text).getTime()}`;
+  return html`<${Field} type="datetime-local" step="1" parse=${parse} initial=${Number(millis) ? time(Number(millis)) : ""}
+    ...${attributes} />`;
 }

@@ -1,162 +1,207 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { call } from "../api.js";
-import { count } from "../format.js";
+import { CallError, call, errorOf, may } from "../api.js";
+import { count, nameText } from "../format.js";
 import { html } from "../lib/preact.js";
-import { Answered, Card, Facts } from "../parts/blocks.js";
+import { answered, Card, Facts, opener } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { Field, Form, Switch } from "../parts/form.js";
-import {
-  BYTES,
-  MESSAGES,
-  MILLISECONDS,
-  parseQuantities,
-  quantityFields,
-  quantityText,
-  SECONDS,
-} from "../parts/quantities.js";
-import { useQuery } from "../query.js";
+import { Field, Form, Revision, requireEdits, Switch, settingsOf } from "../parts/form.js";
+import { BYTES, MESSAGES, MILLISECONDS, quantityFields, quantityText, SECONDS } from "../parts/quantities.js";
+import { refresh, useQuery } from "../query.js";
+import { RetrySchedule } from "./retries.js";
 
 const INHERITED = "from broker.xml";
 const DELAY = { units: MILLISECONDS, min: 0, max: 604_800_000, unset: INHERITED };
-const NUMBERS = {
+
+/** @type {Record<string, Quantity>} */
+const LIMITS = {
   visibilityTimeout: { label: "Visibility timeout", units: SECONDS, min: 1, max: 43_200, unset: "default" },
   ackTimeoutSeconds: { label: "Acknowledgement timeout", units: SECONDS, min: 1, max: 604_800 },
-  pollingWaitSeconds: { label: "Long polling wait", units: SECONDS, min: 0, max: 30, unset: "none" },
+  pollingWaitSeconds: { label: "Wait of a receive", units: SECONDS, min: 0, max: 30, unset: "none" },
   msgRetentionSeconds: { label: "Retention", units: SECONDS, min: 30, max: 315_360_000 },
   rewindSeconds: { label: "Rewind window", units: SECONDS, hint: "At most the retention and 15 days", unset: "none" },
-  maxMsgHeapNum: { label: "Maximum backlog", units: MESSAGES, min: 1, max: 1_000_000_000 },
+  maxMsgHeapNum: { label: "Maximum messages", units: MESSAGES, min: 1, max: 1_000_000_000 },
   maxMsgSize: { label: "Maximum message size", units: BYTES, min: 1024, max: 1_048_576 },
   maxQps: { label: "Maximum sends per second", min: 1, max: 1_000_000_000 },
   maxBps: { label: "Maximum bytes per second", units: BYTES, hint: "1 to 2,000,000,000 bytes" },
+};
+
+/** @type {Record<string, Quantity>} */
+const RETRIES = {
+  maxReceiveCount: { label: "Maximum receive count", min: 1, max: 1000, unset: INHERITED },
   retryDelayMillis: { label: "First retry delay", ...DELAY },
   retryMultiplier: { label: "Retry multiplier", isDecimal: true, min: 1, max: 100, unset: INHERITED },
-  maxRetryDelayMillis: { label: "Longest retry delay", ...DELAY },
+  maxRetryDelayMillis: { label: "Maximum retry delay", ...DELAY },
   retryJitter: { label: "Retry jitter", isDecimal: true, min: 0, max: 1, unset: INHERITED },
+  maxTimeToLive: { label: "Dead-letter at the age of", units: SECONDS, min: 1, max: 315_360_000 },
 };
-const POLICY = {
-  maxReceiveCount: { label: "Dead-letter after (receives)", min: 1, max: 1000, unset: "none" },
-  maxTimeToLive: { label: "Or dead-letter after (time)", units: SECONDS, min: 1, max: 315_360_000, unset: "none" },
-};
-const QUANTITIES = { ...NUMBERS, ...POLICY };
-const LABELS = { deadLetterQueueName: "Dead-letter queue", trace: "Trace", orderedGroups: "Ordered groups" };
+const QUANTITIES = { ...LIMITS, ...RETRIES };
 
-/** Converts attributes to form values. All values are strings, and unset attributes are empty. */
+/** @type {Texts} */
+const LABELS = { deadLetterQueue: "Dead-letter queue", trace: "Trace", orderedGroups: "Ordered groups" };
+
+/** The members of the parameter `deadLetterPolicy`, which replaces them all. */
+const POLICY = ["deadLetterQueue", "maxReceiveCount", "maxTimeToLive"];
+
+/**
+ * Converts attributes to form values, in which unset ones are empty.
+ * @param {QueueAttributes} attributes
+ * @returns {Texts}
+ */
 function valuesOf(attributes) {
-  const policy = JSON.parse(attributes.deadLetterPolicy ?? "{}");
-  return Object.fromEntries([
-    ...Object.keys(NUMBERS).map((name) => [
-      name,
-      attributes.unlimited.includes(name) ? "" : `${attributes[name] ?? ""}`,
-    ]),
-    ...Object.keys(POLICY).map((name) => [name, `${policy[name] ?? ""}`]),
-    ["deadLetterQueueName", attributes.deadLetterTarget ?? ""],
-    ["trace", `${attributes.trace}`],
-    ["orderedGroups", `${attributes.orderedGroups ?? 0}`],
-  ]);
+  const { maxReceiveCount, maxTimeToLive } = JSON.parse(attributes.deadLetterPolicy ?? "{}");
+  /** @type {Record<string, unknown>} */
+  const all = {
+    orderedGroups: 0,
+    ...attributes,
+    maxReceiveCount,
+    maxTimeToLive,
+    deadLetterQueue: attributes.deadLetterTarget,
+  };
+  const names = Object.keys({ ...QUANTITIES, ...LABELS });
+  return Object.fromEntries(
+    names.map((name) => [name, attributes.unlimited.includes(name) ? "" : `${all[name] ?? ""}`]),
+  );
 }
 
-/** Builds the complete dead-letter policy, which replaces the present one. */
-function policyOf({ deadLetterQueueName, maxReceiveCount, maxTimeToLive }) {
-  if (!deadLetterQueueName && !maxReceiveCount && !maxTimeToLive) {
-    return { deadLetterPolicy: "none" };
-  }
-  if (maxTimeToLive && (maxReceiveCount || !deadLetterQueueName)) {
-    throw new Error("A time limit needs a dead-letter queue, and cannot be combined with a receive count.");
+/** @param {Texts} values */
+function policyOf({ deadLetterQueue, maxReceiveCount, maxTimeToLive }) {
+  if (maxTimeToLive && (maxReceiveCount || !deadLetterQueue)) {
+    const text = "An age needs a dead-letter queue, and cannot be combined with a maximum receive count.";
+    throw new CallError(text, { parameter: "maxTimeToLive" });
   }
   const policy = {
-    ...(deadLetterQueueName && { deadLetterQueue: deadLetterQueueName }),
+    ...(deadLetterQueue && { deadLetterQueue }),
     ...(maxReceiveCount && { policy: 0, maxReceiveCount: Number(maxReceiveCount) }),
     ...(maxTimeToLive && { policy: 1, maxTimeToLive: Number(maxTimeToLive) }),
   };
-  return { deadLetterPolicy: JSON.stringify(policy) };
+  return Object.keys(policy).length === 0 ? "none" : JSON.stringify(policy);
 }
 
-/** Returns the label of an attribute and the text of its change. */
-function changeOf(name, ...values) {
-  const quantity = QUANTITIES[name];
-  const plain = (value) => (name === "deadLetterQueueName" ? value || "none" : ["off", "on"][value]);
-  const texts = values.map((value) => (quantity ? quantityText(quantity, value) : plain(value)));
-  return [quantity?.label ?? LABELS[name], texts.join(" → ")];
+/**
+ * Returns the label of each attribute with the text of its value, or of its change.
+ * @param {string[]} names
+ * @param {Texts[]} versions
+ */
+function factsOf(names, ...versions) {
+  /** @type {(name: string, value: string) => string} */
+  const text = (name, value) => {
+    const plain = name === "deadLetterQueue" ? value || INHERITED : ["off", "on"][Number(value)];
+    return name in QUANTITIES ? quantityText(QUANTITIES[name], value) : plain;
+  };
+  const fact = (/** @type {string} */ name) => versions.map((values) => text(name, values[name])).join(" → ");
+  return html`<${Facts} of=${Object.fromEntries(names.map((name) => [QUANTITIES[name]?.label ?? LABELS[name], fact(name)]))} />`;
 }
 
-async function preview(queueName, before, after) {
-  const changed = Object.keys(after).filter((name) => after[name] !== before[name]);
-  if (changed.length === 0) {
-    throw new Error("There are no changes to preview.");
-  }
-  const parameterOf = (name) =>
-    name in POLICY || name === "deadLetterQueueName" ? policyOf(after) : { [name]: after[name] || "none" };
-  const changes = Object.assign({ queueName }, ...changed.map(parameterOf));
-  const { tooOldMsgNum } = await call("PreviewQueueAttributes", changes);
-  const facts = changed.map((name) => changeOf(name, before[name], after[name]));
+/**
+ * @param {string} queueName
+ * @param {Texts} before
+ * @param {Texts} after
+ * @param {Texts} edits
+ */
+async function preview(queueName, before, after, edits) {
+  requireEdits(edits);
+  const edited = Object.keys(edits);
+  const changes = {
+    ...settingsOf(Object.fromEntries(Object.entries(edits).filter(([name]) => !POLICY.includes(name)))),
+    deadLetterPolicy: POLICY.some((name) => name in edits) ? policyOf(after) : undefined,
+    queueName,
+    ifRevision: after.ifRevision,
+  };
+  const { tooOldMsgNum, effectiveRetryPolicy } = await call("PreviewQueueAttributes", changes).catch((error) => {
+    refresh();
+    throw error;
+  });
   const loss = html`<p class="notice bad">At least ${count(tooOldMsgNum, "message")} will exceed the new age limit and be removed from the queue immediately.</p>`;
+  const retries = edited.some((name) => name in RETRIES || POLICY.includes(name)) && effectiveRetryPolicy;
   openDialog({
-    title: `Change ${queueName}`,
+    title: `Change ${nameText(queueName)}`,
     submit: "Save",
     danger: tooOldMsgNum > 0,
-    body: html`<${Facts} of=${Object.fromEntries(facts)} />${tooOldMsgNum > 0 && loss}`,
-    perform: () => call("SetQueueAttributes", changes).then(() => "Saved the attributes."),
+    body: html`
+      ${factsOf(edited, before, after)}
+      ${tooOldMsgNum > 0 && loss}
+      ${retries && html`<${RetrySchedule} policy=${retries} />`}`,
+    perform: async ({ call, detach }) => {
+      await call("SetQueueAttributes", changes).catch((error) => {
+        // The preview is out of date, and the form behind it shows why.
+        if (errorOf(error).isConflict) {
+          detach();
+        }
+        throw error;
+      });
+      return "Saved the attributes.";
+    },
   });
 }
 
-function AttributeForm({ queueName }) {
-  const query = useQuery("GetQueueAttributes", { queueName }, { live: false });
-  const form = (attributes) => {
+/** @param {{ queue: QueueRow }} props */
+function AttributeForm({ queue }) {
+  const { queueName } = queue;
+  return answered(useQuery("GetQueueAttributes", { queueName }, { live: false }), (attributes) => {
     const values = valuesOf(attributes);
+    if (!may(queue, "change")) {
+      return factsOf(Object.keys(values), values);
+    }
+    /** @type {(after: Texts, edits: Texts) => unknown} */
+    const submit = (after, edits) => preview(queueName, values, after, edits);
     return html`
-      <p class="muted">Enter a time or a size with its unit, such as 90 minutes or 256 KiB. Empty an input to unset it.</p>
-      <${Form} submit="Preview…" onSubmit=${(after) => preview(queueName, values, parseQuantities(QUANTITIES, after))}>
+      <p class="muted">Enter a time or a size with its unit, such as 90m or 256 KB. Empty an input to unset it.</p>
+      <${Form} submit="Preview…" onSubmit=${submit}>
+        <${Revision} of=${attributes} />
         <div class="columns">
-          ${quantityFields(NUMBERS, values)}
-          <${Field} label=${LABELS.deadLetterQueueName} name="deadLetterQueueName" placeholder="default from broker.xml"
-            initial=${values.deadLetterQueueName} />
-          ${quantityFields(POLICY, values)}
+          ${quantityFields(LIMITS, values)}
           <${Switch} label=${LABELS.trace} name="trace" initial=${values.trace} />
           <${Switch} label=${LABELS.orderedGroups} name="orderedGroups" initial=${values.orderedGroups} />
         </div>
+        <h3>Retry policy</h3>
+        <div class="columns">
+          ${quantityFields(RETRIES, values)}
+          <${Field} label=${LABELS.deadLetterQueue} name="deadLetterQueue" parameter="deadLetterPolicy"
+            placeholder=${INHERITED} initial=${values.deadLetterQueue} />
+        </div>
       <//>`;
-  };
-  return html`<${Answered} query=${query}>${form}<//>`;
+  });
 }
 
-/** Sets the only attribute of a queue that the CMQ API cannot access. */
-function AckTimeoutButton({ queue: { queueName, ackTimeoutSeconds } }) {
-  const quantities = { seconds: NUMBERS.ackTimeoutSeconds };
-  const current = `${ackTimeoutSeconds || ""}`;
+/**
+ * Shows the only attribute of a queue without a `queueId`.
+ * @param {{ queue: QueueRow }} props
+ */
+function AckTimeout({ queue }) {
+  const { queueName } = queue;
+  const values = { ackTimeoutSeconds: `${queue.ackTimeoutSeconds || ""}` };
   const ask = () =>
     openDialog({
-      title: `Change ${queueName}`,
+      title: `Change ${nameText(queueName)}`,
       submit: "Save",
-      body: quantityFields(quantities, { seconds: current }),
-      perform: async (values) => {
-        const { seconds } = parseQuantities(quantities, values);
-        await call("SetAckTimeout", { queueName, ackTimeoutSeconds: seconds || "none" });
+      body: quantityFields({ ackTimeoutSeconds: LIMITS.ackTimeoutSeconds }, values),
+      perform: async ({ call, edits }) => {
+        requireEdits(edits);
+        await call("SetAckTimeout", { queueName, ...settingsOf(edits) });
         return "Saved the timeout.";
       },
     });
-  return html`
-    <div class="row">
-      <span>Acknowledgement timeout: ${quantityText(quantities.seconds, current)}</span>
-      <button onClick=${ask}>Change…</button>
-    </div>`;
+  return html`<div class="row">${factsOf(Object.keys(values), values)}${may(queue, "change") && opener("Change", ask)}</div>`;
 }
 
+/** @param {{ queue: QueueRow }} props */
 export function Attributes({ queue }) {
-  const yesOrNo = (flag) => (flag ? "yes" : "no");
+  const policy = queue.effectiveRetryPolicy;
   const definition = {
     Address: queue.address,
-    Durable: yesOrNo(queue.durable),
+    Durable: ["no", "yes"][queue.durable],
     Filter: queue.filter,
     "Last-value key": queue.lastValueKey,
-    "Non-destructive": yesOrNo(queue.nonDestructive),
-    Exclusive: yesOrNo(queue.exclusive),
+    "Non-destructive": ["no", "yes"][queue.nonDestructive],
+    Exclusive: ["no", "yes"][queue.exclusive],
     "Maximum consumers": queue.maxConsumers < 0 ? "no limit" : queue.maxConsumers,
   };
   const fixed = html`
-    <p>This queue is not accessible through the CMQ API. The address settings in broker.xml apply to it.</p>
-    ${queue.durable === 1 && html`<${AckTimeoutButton} queue=${queue} />`}`;
+    <p>This kind of queue takes its limits and its retry policy from the address settings in broker.xml.</p>
+    ${queue.durable === 1 && html`<${AckTimeout} queue=${queue} />`}`;
   return html`
-    <${Card} title="Attributes">${queue.queueId ? html`<${AttributeForm} queueName=${queue.queueName} />` : fixed}<//>
+    <${Card} title="Attributes">${queue.queueId ? html`<${AttributeForm} queue=${queue} />` : fixed}<//>
+    ${policy && html`<${Card} title="Retries in effect"><${RetrySchedule} policy=${policy} /><//>`}
     <${Card} title="Definition"><${Facts} of=${definition} /><//>`;
 }

@@ -2,14 +2,16 @@
 
 import { html } from "../lib/preact.js";
 import { badge, Card } from "../parts/blocks.js";
-import { figures, Table } from "../parts/table.js";
+import { figures, table } from "../parts/table.js";
 
+/** @type {Column<{ description: string, count: number, reason?: string, dropped?: Flag }>[]} */
 const COLUMNS = [
   { title: "Messages", cell: (row) => row.description },
   { title: "Reason", cell: (row) => row.reason && badge(row.reason, row.dropped ? "warn" : "") },
   figures("Count", (row) => row.count),
 ];
 
+/** @param {globalThis.Balance} balance */
 function rowsOf({ initial, entered, left, held, difference }) {
   return [
     { description: "held when the leader started", count: initial },
@@ -20,11 +22,14 @@ function rowsOf({ initial, entered, left, held, difference }) {
   ];
 }
 
-/** Shows where the messages of a queue have gone since its leader started. */
+/**
+ * Shows where the messages of a queue have gone since its leader started.
+ * @param {{ queue: QueueRow }} props
+ */
 export function Balance({ queue }) {
   const empty = "The leader is still counting the stored messages.";
   return html`
     <${Card} title="Where the messages went">
-      <${Table} columns=${COLUMNS} rows=${queue.balance ? rowsOf(queue.balance) : []} empty=${empty} />
+      ${table(COLUMNS, queue.balance ? rowsOf(queue.balance) : [], { empty })}
     <//>`;
 }

@@ -1,93 +1,169 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { call } from "../api.js";
-import { count, time } from "../format.js";
+import { may, pause } from "../api.js";
+import { backlog, count, nameText, number, time } from "../format.js";
 import { html } from "../lib/preact.js";
+import { askToImport } from "../message/files.js";
+import { askToSend } from "../message/send.js";
+import { answered, Facts, opener } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { Field } from "../parts/form.js";
-import { askToSend } from "../parts/send.js";
+import { Moment } from "../parts/quantities.js";
 import { useQuery } from "../query.js";
 import { link } from "../route.js";
 
-function askToPurge({ queueName, messages }) {
-  openDialog({
-    title: `Purge ${queueName}`,
-    submit: "Purge",
-    danger: true,
-    body: html`<p>This permanently deletes all messages in the queue (currently ${count(messages, "message")}). The queue itself is kept.</p>`,
-    perform: () => call("PurgeQueue", { queueName }).then(({ msgCount }) => `Purged ${count(msgCount, "message")}.`),
+/**
+ * Names a part of a list, and counts the rest.
+ * @param {string[]} names
+ */
+function listed(names, total = names.length) {
+  const items = [...names, ...(total > names.length ? [`${number(total - names.length)} more`] : [])];
+  return total > 0 ? items.map((item) => html`<div>${item}</div>`) : undefined;
+}
+
+/**
+ * Shows what a purge or a deletion would remove now.
+ * @param {{ queueName: string, isDeletion?: boolean }} props
+ */
+function Losses({ queueName, isDeletion }) {
+  return answered(useQuery("DescribeQueues", { queueName, withDependents: 1 }), ({ queueList: [queue] }) => {
+    if (!queue) {
+      return html`<p class="notice warn">The queue no longer exists.</p>`;
+    }
+    const { leased, delayed, consumers, quarantined, subscriptionList = [], deadLetterSourceList = [] } = queue;
+    const subscriptions = subscriptionList.map((one) => `${one.subscriptionName} to the topic ${one.topicName}`);
+    const facts = {
+      Messages: html`<b>${backlog(queue)}</b>, of which ${number(leased)} leased and ${number(delayed)} delayed`,
+      ...(isDeletion && {
+        "Of these in quarantine": quarantined || undefined,
+        "Subscriptions deleted with it": listed(subscriptions, queue.subscriptionCount),
+        "Consumers that lose it": consumers || undefined,
+      }),
+    };
+    const sources = listed(deadLetterSourceList, queue.deadLetterSourceCount);
+    const blocked = html`<div class="notice warn">It cannot be deleted while it is the dead-letter queue of:${sources}</div>`;
+    return html`<${Facts} of=${facts} />${isDeletion && sources && blocked}`;
   });
 }
 
-function askToDelete({ queueName, messages }) {
+/**
+ * A purge cannot be stopped, and reports nothing until it ends, so the queue's count is its progress.
+ * @param {Task} task
+ * @param {string} queueName
+ */
+async function purge({ call, progress }, queueName) {
+  const purged = call("PurgeQueue", { queueName });
+  const left = async () => {
+    await pause(1000);
+    return (await call("DescribeQueues", { queueName }).catch(() => null))?.queueList[0]?.messages;
+  };
+  for (;;) {
+    const news = await Promise.race([purged, left()]);
+    if (typeof news === "object") {
+      return `Purged ${count(news.msgCount, "message")}.`;
+    }
+    progress(news === undefined ? "" : `The queue still has ${count(news, "message")}.`);
+  }
+}
+
+/** @param {QueueRow} queue */
+function askToPurge({ queueName }) {
   openDialog({
-    title: `Delete ${queueName}`,
+    title: `Purge ${nameText(queueName)}`,
+    submit: "Purge",
+    danger: true,
+    body: html`
+      <p>This permanently deletes all messages and keeps the queue. It cannot be stopped.</p>
+      <${Losses} queueName=${queueName} />`,
+    perform: (task) => purge(task, queueName),
+  });
+}
+
+/** @param {QueueRow} queue */
+function askToDelete({ queueName }) {
+  openDialog({
+    title: `Delete ${nameText(queueName)}`,
     submit: "Delete",
     danger: true,
-    body: html`<p>This permanently deletes the queue and its ${count(messages, "message")}.</p>`,
-    perform: async () => {
+    body: html`<p>This permanently deletes the queue.</p><${Losses} queueName=${queueName} isDeletion />`,
+    perform: async ({ call, go }) => {
       await call("RemoveQueue", { queueName });
-      location.assign(link("queues"));
-      return `Deleted ${queueName}.`;
+      go(link("queues"));
+      return `Deleted ${nameText(queueName)}.`;
     },
   });
 }
 
+/** @param {QueueRow} queue */
 function askToPause({ queueName }) {
   openDialog({
-    title: `Pause ${queueName}`,
+    title: `Pause ${nameText(queueName)}`,
     submit: "Pause",
     body: html`<p>No consumer will receive further messages until the queue is resumed. Producers can still send, and messages still expire.</p>`,
-    perform: () => call("PauseQueue", { queueName }).then(() => `Paused ${queueName}.`),
+    perform: ({ call }) => call("PauseQueue", { queueName }).then(() => "The queue is paused."),
   });
 }
 
+/** @param {QueueRow} queue */
 function askToResume({ queueName, visible }) {
   openDialog({
-    title: `Resume ${queueName}`,
+    title: `Resume ${nameText(queueName)}`,
     submit: "Resume",
     body: html`<p>Consumers will receive messages again. The queue has ${count(visible, "visible message")}.</p>`,
-    perform: () => call("ResumeQueue", { queueName }).then(() => `Resumed ${queueName}.`),
+    perform: ({ call }) => call("ResumeQueue", { queueName }).then(() => "The queue delivers again."),
   });
 }
 
-function PauseButton({ queue }) {
-  return queue.paused
-    ? html`<button onClick=${() => askToResume(queue)}>Resume…</button>`
-    : html`<button onClick=${() => askToPause(queue)}>Pause…</button>`;
-}
-
-async function previewRewind(queueName, since) {
-  const rewind = { queueName, startConsumeTime: Math.floor(new Date(since) / 1000) };
+/**
+ * @param {Caller} call
+ * @param {string} queueName
+ * @param {number} millis
+ */
+async function previewRewind(call, queueName, millis) {
+  const rewind = { queueName, startConsumeTime: Math.floor(millis / 1000) };
   const { msgCount, consumers } = await call("RewindQueue", { ...rewind, dryRun: 1 });
+  const receivers =
+    consumers > 0 ? `Delivery to its ${count(consumers, "consumer")} begins at once.` : "It has no consumers now.";
   openDialog({
-    title: `Rewind ${queueName} to ${time(rewind.startConsumeTime * 1000)}`,
+    title: `Rewind ${nameText(queueName)} to ${time(millis)}`,
     submit: "Rewind",
-    body: html`<p>${count(msgCount, "message")} will be redelivered. The queue has ${count(consumers, "consumer")}.</p>`,
-    perform: () => call("RewindQueue", rewind).then(() => `Rewound ${queueName}.`),
+    body: html`<p>The queue will deliver ${count(msgCount, "message")} again. ${receivers}</p>`,
+    perform: ({ call }) => call("RewindQueue", rewind).then(() => "Rewound the queue."),
   });
+  return undefined;
 }
 
-/** Shown only for queues that retain consumed messages. */
+/**
+ * Shown only for queues that retain consumed messages.
+ * @param {{ queueName: string, timeMillis: number }} props
+ */
 function RewindButton({ queueName, timeMillis }) {
-  const { data } = useQuery("GetQueueAttributes", { queueName }, { live: false });
-  const ago = (seconds) => time(timeMillis - seconds * 1000);
+  const seconds = useQuery("GetQueueAttributes", { queueName }, { live: false }).data?.rewindSeconds ?? 0;
+  const earliest = `The earliest possible time is ${time(timeMillis - seconds * 1000)}.`;
   const ask = () =>
     openDialog({
-      title: `Rewind ${queueName}`,
+      title: `Rewind ${nameText(queueName)}`,
       submit: "Preview",
-      body: html`<${Field} label="Redeliver messages sent since" name="since" type="datetime-local" step="1" required
-        initial=${ago(Math.min(600, data.rewindSeconds / 2))} hint="Earliest possible time: ${ago(data.rewindSeconds)}." />`,
-      perform: ({ since }) => previewRewind(queueName, since),
+      body: html`<${Moment} label="Redeliver messages sent since" name="since" parameter="startConsumeTime" required
+        millis=${timeMillis - Math.min(600, seconds / 2) * 1000} hint=${earliest}
+        explain=${() => "Enter a time in the past that is within the rewind window."} />`,
+      perform: ({ call, values }) => previewRewind(call, queueName, Number(values.since)),
     });
-  return data?.rewindSeconds > 0 && html`<button onClick=${ask}>Rewind…</button>`;
+  return seconds > 0 && opener("Rewind", ask);
 }
 
+/** @param {{ queue: QueueRow, timeMillis: number }} props */
 export function QueueButtons({ queue, timeMillis }) {
-  return html`
-    ${queue.queueId && html`<${RewindButton} queueName=${queue.queueName} timeMillis=${timeMillis} />`}
-    ${queue.durable === 1 && html`<${PauseButton} queue=${queue} />`}
-    <button class="danger" onClick=${() => askToPurge(queue)}>Purge…</button>
-    <button class="danger" onClick=${() => askToDelete(queue)}>Delete…</button>
-    <button class="primary" onClick=${() => askToSend(queue)}>Send…</button>`;
+  const { queueName, paused } = queue;
+  return [
+    may(queue, "consume") && queue.queueId && html`<${RewindButton} queueName=${queueName} timeMillis=${timeMillis} />`,
+    may(queue, "change") &&
+      queue.durable === 1 &&
+      opener(paused ? "Resume" : "Pause", () => (paused ? askToResume : askToPause)(queue)),
+    may(queue, "consume") && opener("Purge", () => askToPurge(queue), "danger"),
+    may(queue, "delete") && opener("Delete", () => askToDelete(queue), "danger"),
+    may(queue, "send") && [
+      opener("Import", () => askToImport(queueName)),
+      opener("Send", () => askToSend(queue), "primary"),
+    ],
+  ];
 }

@@ -1,47 +1,61 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { count, number, time } from "../format.js";
+import { may } from "../api.js";
+import { number, time } from "../format.js";
 import { html } from "../lib/preact.js";
-import { badge, Heading, queueLink } from "../parts/blocks.js";
-import { List, useList } from "../parts/list.js";
-import { MoveButtons, Moves } from "../parts/moves.js";
+import { Moves, moveButtons } from "../message/moves.js";
+import { badge, badges, Heading, queueLink } from "../parts/blocks.js";
+import { list, useList } from "../parts/list.js";
+import { actions, table } from "../parts/table.js";
 import { link } from "../route.js";
 
-const lettersOf = ({ queueName, sourceQueue, reason }) =>
-  link("queue", { name: queueName, tab: "messages", sourceQueue, reason });
-
-function buttons({ queueName, sourceQueue, reason, count: letters }) {
-  const what = `this group (currently ${count(letters, "dead letter")} from ${sourceQueue})`;
-  // An empty parameter selects everything, which would be more than this group.
-  return (
-    sourceQueue &&
-    reason &&
-    html`<${MoveButtons} what=${what} selection=${{ queueName, sourceQueue, reason }} areDead />`
-  );
+/**
+ * Returns the URL of a group's messages.
+ * @param {DeadLetterGroup} group
+ * @param {Texts} [parameters]
+ */
+export function lettersOf({ queueName, sourceQueue, reason }, parameters) {
+  return link("queue", { ...parameters, name: queueName, tab: "messages", sourceQueue, reason });
 }
 
+/** @param {DeadLetterGroup} group */
+function buttons(group) {
+  const { queueName, sourceQueue, reason } = group;
+  // An empty parameter selects everything, which would be more than this group.
+  return sourceQueue && reason && moveButtons(group, { queueName, sourceQueue, reason, state: "visible" }, true);
+}
+
+/** @param {DeadLetterGroup} group */
+function failuresOf({ failures = {} }) {
+  const kinds = Object.entries(failures).toSorted(([, one], [, other]) => other - one);
+  return badges(kinds.map(([kind, letters]) => `${kind}: ${number(letters)}`));
+}
+
+/** @type {Column<DeadLetterGroup>[]} */
 const COLUMNS = [
   { title: "Source queue", cell: (group) => queueLink(group.sourceQueue), look: "name" },
   { title: "Reason", cell: (group) => group.reason, look: "text" },
+  { title: "Last failure", cell: failuresOf, look: "text" },
   {
     title: "Dead letters",
-    cell: (group) => html`<a href=${lettersOf(group)}>Browse ${number(group.count)}</a>`,
+    cell: (group) =>
+      may(group, "browse") ? html`<a href=${lettersOf(group)}>Browse ${number(group.count)}</a>` : number(group.count),
     look: "figure",
   },
   { title: "Dead-letter queue", cell: (group) => queueLink(group.queueName), look: "text" },
-  { title: "First", cell: (group) => time(group.firstMillis) },
-  { title: "Last", cell: (group) => time(group.lastMillis) },
-  { cell: buttons, look: "buttons" },
+  { title: "First", cell: (group) => time(group.firstMillis), look: "text" },
+  { title: "Last", cell: (group) => time(group.lastMillis), look: "text" },
+  actions(buttons),
 ];
 
 export function DeadLetters() {
   const query = useList("DescribeDeadLetters");
   const isCounting = query.data?.counting === 1;
+  const empty = isCounting ? "Counting…" : "No dead letters are visible to you.";
   return html`
     <${Heading} title="Dead letters" about="Dead-lettered messages, grouped by source queue and reason.">
-      ${isCounting && badge("still counting", "accent")}
+      ${isCounting && badge("incomplete: still counting", "warn")}
     <//>
     <${Moves} />
-    <${List} query=${query} list="groupList" columns=${COLUMNS} keyOf=${lettersOf}
-      empty=${isCounting ? "Counting…" : "There are no dead letters."} />`;
+    ${list(query, ({ groupList }) => table(COLUMNS, groupList, { keyOf: (group) => lettersOf(group), empty }))}`;
 }

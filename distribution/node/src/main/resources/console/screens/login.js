@@ -5,19 +5,20 @@ import { html, useLayoutEffect } from "../lib/preact.js";
 import { Card } from "../parts/blocks.js";
 import { Field, Form } from "../parts/form.js";
 
+/** @param {{ notice?: string, onLogIn: () => unknown }} props */
 export function Login({ notice, onLogIn }) {
   useLayoutEffect(() => {
     document.title = "QuorumMQ";
-    document.querySelector("input").focus();
+    document.querySelector("input")?.focus();
   }, []);
   return html`
     <main class="login">
       <h1 class="brand"><img src="icon.svg" alt="" />QuorumMQ</h1>
       ${notice && html`<p class="notice" role="status">${notice}</p>`}
       <${Card}>
-        <${Form} submit="Log in" onSubmit=${(values) => call("LogIn", values).then(onLogIn)}>
-          <${Field} label="User (secretId)" name="user" autocomplete="username" />
-          <${Field} label="Key (secretKey)" name="key" type="password" autocomplete="current-password" />
+        <${Form} submit="Log in" onSubmit=${(/** @type {Texts} */ values) => call("LogIn", values).then(onLogIn)}>
+          <${Field} label="User" name="user" autocomplete="username" />
+          <${Field} label="Key" name="key" type="password" autocomplete="current-password" />
         <//>
       <//>
       <p class="muted">The initial credential is in <code>etc/credential</code> in the node's instance directory.</p>

@@ -2,28 +2,44 @@
 
 import { bytes } from "../format.js";
 import { html } from "../lib/preact.js";
-import { badge, Heading, queueLink } from "../parts/blocks.js";
+import { badge, Heading, opener, queueLink } from "../parts/blocks.js";
 import { countColumns } from "../parts/columns.js";
 import { askToCreate } from "../parts/create.js";
-import { List, useList } from "../parts/list.js";
+import { list, useList } from "../parts/list.js";
+import { table } from "../parts/table.js";
 import { useRowRates } from "../rates.js";
 
-const nameOf = (queue) => html`${queueLink(queue.queueName)} ${queue.kind !== "queue" && badge(queue.kind)}`;
-const SIZE = { title: "Size", cell: (queue) => bytes(queue.storedBytes), look: "figure" };
-
-/** Lists all queues, or the queues of one topic. */
-export function QueueList({ topicName, ...list }) {
-  const query = useList("DescribeQueues", { topicName, withSize: 1 });
-  const rate = useRowRates(query.data, "queueList", "queueName");
-  const columns = [
-    { title: "Name", cell: nameOf, look: "name", sort: "name" },
-    ...countColumns(query.data?.timeMillis, rate, "addedTotal").toSpliced(1, 0, SIZE),
-  ];
-  return html`<${List} ...${list} query=${query} list="queueList" columns=${columns} keyOf=${(row) => row.queueName} />`;
+/** @param {QueueRow} queue */
+function nameOf({ queueName, kind, paused }) {
+  return html`${queueLink(queueName)} ${kind !== "queue" && badge(kind)} ${paused === 1 && badge("paused", "warn")}`;
 }
 
-export function Queues() {
+/**
+ * Lists all queues, or the queues of one topic.
+ * @param {{ topicName?: string, title?: string, empty: string }} props
+ */
+export function QueueList({ topicName, title, empty }) {
+  const query = useList("DescribeQueues", { topicName, withSize: 1 });
+  const keyOf = (/** @type {QueueRow} */ row) => row.queueName;
+  const rate = useRowRates(query.data, query.data?.queueList, keyOf);
+  /** @param {Responses["DescribeQueues"]} data */
+  const view = ({ queueList, timeMillis }) => {
+    const [messages, ...counts] = countColumns(timeMillis, rate, "addedTotal");
+    /** @type {Column<QueueRow>[]} */
+    const columns = [
+      { title: "Name", cell: nameOf, look: "name", sort: "name" },
+      messages,
+      { title: "Size", cell: (queue) => bytes(queue.storedBytes), look: "figure" },
+      ...counts,
+    ];
+    return table(columns, queueList, { keyOf, empty });
+  };
+  return list(query, view, { title });
+}
+
+/** @param {ScreenProps} props */
+export function Queues({ session }) {
   return html`
-    <${Heading} title="Queues"><button class="primary" onClick=${() => askToCreate("Queue")}>New queue…</button><//>
+    <${Heading} title="Queues">${session.mayCreate && opener("New queue", () => askToCreate("Queue"), "primary")}<//>
     <${QueueList} empty="No queues are visible to you." />`;
 }

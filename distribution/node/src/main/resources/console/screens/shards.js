@@ -2,19 +2,24 @@
 
 import { number } from "../format.js";
 import { html } from "../lib/preact.js";
-import { Answered, badge, Card, Heading } from "../parts/blocks.js";
+import { answered, badge, Card, Heading } from "../parts/blocks.js";
 import { Outboxes, useOutboxes } from "../parts/outboxes.js";
 import { Placement } from "../parts/placement.js";
 import { isBehind, lagOf, roleBadge } from "../parts/replicas.js";
-import { figures, Table } from "../parts/table.js";
-import { TransferButton } from "../parts/transfer.js";
+import { actions, figures, table } from "../parts/table.js";
+import { transferButton } from "../parts/transfer.js";
 import { useQuery } from "../query.js";
 import { isArriving, isSharded, leaderOf, replicasOf } from "../shards.js";
 
+/** @param {Replica} replica */
 const isHealthy = (replica) =>
   ["leader", "follower"].includes(replica.role) && replica.state === "ok" && !isBehind(replica);
 
-/** Returns a shard without the targets of moves, and with the member `isUnderReplicated`. */
+/**
+ * Returns a shard without the targets of moves, and with the member `isUnderReplicated`.
+ * @param {Shard} shard
+ * @param {globalThis.Placement | undefined} placement
+ */
 function summaryOf(shard, placement) {
   return {
     ...shard,
@@ -23,6 +28,7 @@ function summaryOf(shard, placement) {
   };
 }
 
+/** @param {ReturnType<typeof summaryOf>} shard */
 function health(shard) {
   if (!leaderOf(shard)) {
     return badge("unavailable", "bad");
@@ -33,7 +39,10 @@ function health(shard) {
   return shard.isUnderReplicated ? badge("under-replicated", "warn") : badge("healthy", "good");
 }
 
+/** @type {Column<{ shard: string | number }>} */
 const SHARD = { title: "Shard", cell: (row) => `Shard ${row.shard}`, look: "name" };
+
+/** @type {Column<ReturnType<typeof summaryOf>>[]} */
 const SHARD_COLUMNS = [
   SHARD,
   { title: "Status", cell: health },
@@ -42,7 +51,11 @@ const SHARD_COLUMNS = [
   { title: "Tenants", cell: ({ tenants }) => (tenants === undefined ? "All others" : number(tenants)), look: "figure" },
   figures("Term", (shard) => shard.term),
 ];
+
+/** @type {Column<{ shard: number, tenants: string }>[]} */
 const TENANT_COLUMNS = [SHARD, { title: "Tenants", cell: (shard) => shard.tenants, look: "text" }];
+
+/** @type {Column<ShardReplica>[]} */
 const REPLICA_COLUMNS = [
   SHARD,
   { title: "Node", cell: (replica) => replica.id },
@@ -54,24 +67,25 @@ const REPLICA_COLUMNS = [
 ];
 
 function TenantsAndRanges() {
-  const query = useQuery("DescribeShardTenants");
-  const table = ({ shardList }) => html`<${Table} columns=${TENANT_COLUMNS} rows=${shardList} />`;
-  return html`<${Card} title="Tenants and ranges"><${Answered} query=${query}>${table}<//><//>`;
+  const rows = answered(useQuery("DescribeShardTenants"), ({ shardList }) => table(TENANT_COLUMNS, shardList));
+  return html`<${Card} title="Tenants and ranges">${rows}<//>`;
 }
 
+/** @param {ScreenProps} props */
 export function Shards({ cluster, session }) {
   const outboxes = useOutboxes(session, cluster.data);
-  const transfer = {
-    cell: (replica) => html`<${TransferButton} session=${session} replica=${replica} isSharded />`,
-    look: "buttons",
-  };
+  const transfer = actions((/** @type {ShardReplica} */ replica) => transferButton(session, replica, true));
+  /** @param {Cluster} status */
   const tables = (status) => html`
-    <${Card}><${Table} columns=${SHARD_COLUMNS} rows=${status.shards.map((shard) => summaryOf(shard, status.placement))} /><//>
+    <${Card}>${table(
+      SHARD_COLUMNS,
+      status.shards.map((shard) => summaryOf(shard, status.placement)),
+    )}<//>
     ${session.seesCluster && html`<${TenantsAndRanges} />`}
     ${status.placement && html`<${Placement} placement=${status.placement} />`}
     ${session.seesCluster && isSharded(status) && html`<${Outboxes} query=${outboxes} />`}
-    <${Card} title="Replicas"><${Table} columns=${[...REPLICA_COLUMNS, transfer]} rows=${replicasOf(status)} /><//>`;
+    <${Card} title="Replicas">${table([...REPLICA_COLUMNS, transfer], replicasOf(status))}<//>`;
   return html`
     <${Heading} title="Shards" about="Each shard is a Raft group with its own leader. A tenant lives on one shard unless it is spread." />
-    <${Answered} query=${cluster}>${tables}<//>`;
+    ${answered(cluster, tables)}`;
 }

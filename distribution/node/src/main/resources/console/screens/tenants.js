@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { call } from "../api.js";
 import { bytes, number } from "../format.js";
 import { html } from "../lib/preact.js";
-import { badge, Heading } from "../parts/blocks.js";
+import { badge, Facts, Heading, opener } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { changesOf, Field, Switch } from "../parts/form.js";
-import { List, useList } from "../parts/list.js";
-import { BYTES, parseQuantities, quantityFields } from "../parts/quantities.js";
-import { figures } from "../parts/table.js";
+import { Field, Revision, requireEdits, Switch, settingsOf } from "../parts/form.js";
+import { list, useList } from "../parts/list.js";
+import { BYTES, quantityFields } from "../parts/quantities.js";
+import { actions, figures, table } from "../parts/table.js";
+import { useQuery } from "../query.js";
+import { link } from "../route.js";
 import { isSharded } from "../shards.js";
 
 /** Tenants are managed as the user's own tenant, whichever one the menu has selected. */
@@ -25,88 +26,125 @@ const LIMITS = {
   maxDelayed: { label: "Delayed messages" },
 };
 
-const limitsOf = (tenant) => Object.fromEntries(Object.keys(LIMITS).map((name) => [name, `${tenant[name] ?? ""}`]));
-const limitInputs = (initial) => html`<div class="pairs">${quantityFields(LIMITS, initial)}</div>`;
-const limitChanges = (initial, values) => changesOf(initial, parseQuantities(LIMITS, values));
+/** @type {(tenant: TenantRow, name: string) => number | undefined} */
+const figure = (tenant, name) => /** @type {number | undefined} */ (tenant[name]);
 
+/** @param {Cluster} [status] */
 function askToCreate(status) {
-  const initial = limitsOf({});
   const shards =
     isSharded(status) &&
     html`
       <${Field} label="Shard" name="shard" as="select">
         <option value="">the one with the fewest tenants</option>
-        ${status.shards.map(({ shard }) => html`<option value=${shard}>Shard ${shard}</option>`)}
+        ${status?.shards.map(({ shard }) => html`<option value=${shard}>Shard ${shard}</option>`)}
       <//>`;
   openDialog({
     title: "New tenant",
     submit: "Create",
+    isGlobal: true,
     body: html`
       <${Field} label="Name" name="tenantName" required hint="Lowercase letters, digits and hyphens." />
-      ${shards}${limitInputs(initial)}`,
-    perform: async (values) => {
-      const { tenantName, shard } = values;
-      await call("CreateTenant", { ...AS_ONESELF, tenantName, shard, ...limitChanges(initial, values) });
-      return `Created tenant ${tenantName}.`;
-    },
+      ${shards}
+      <div class="pairs">${quantityFields(LIMITS)}</div>`,
+    perform: ({ call, edits }) =>
+      call("CreateTenant", { ...AS_ONESELF, ...edits }).then(() => `Created tenant ${edits.tenantName}.`),
   });
 }
 
+/**
+ * After a conflict, the inputs follow the tenant's new limits.
+ * @param {{ listed: TenantRow }} props
+ */
+function LimitInputs({ listed }) {
+  const { tenantName } = listed;
+  const query = useQuery("DescribeTenants", { ...AS_ONESELF, searchWord: tenantName, limit: 1000 }, { live: false });
+  const tenant = query.data?.tenantList.find((one) => one.tenantName === tenantName) ?? listed;
+  const limits = Object.fromEntries(Object.keys(LIMITS).map((name) => [name, `${tenant[name] ?? ""}`]));
+  return html`
+    <${Revision} of=${tenant} />
+    <div class="pairs">${quantityFields(LIMITS, limits)}</div>
+    <${Switch} label="Spread" name="spread" initial=${`${tenant.spread ?? 0}`}
+      hint="Allows splits that divide the tenant's queues and topics among several shards." />
+    <p>Lowering a limit removes nothing that already exists.</p>`;
+}
+
+/** @param {TenantRow} tenant */
 function askForLimits(tenant) {
   const { tenantName } = tenant;
-  const initial = { ...limitsOf(tenant), spread: `${tenant.spread ?? 0}` };
   openDialog({
     title: `Limits of ${tenantName}`,
     submit: "Save",
-    body: html`
-      ${limitInputs(initial)}
-      <${Switch} label="Spread" name="spread" initial=${initial.spread}
-        hint="Allows splits that divide the tenant's queues and topics among several shards." />
-      <p>Lowering a limit removes nothing that already exists.</p>`,
-    perform: async (values) => {
-      await call("SetTenantAttributes", { ...AS_ONESELF, tenantName, ...limitChanges(initial, values) });
+    isGlobal: true,
+    body: html`<${LimitInputs} listed=${tenant} />`,
+    perform: async ({ call, values: { ifRevision }, edits }) => {
+      requireEdits(edits);
+      await call("SetTenantAttributes", { ...AS_ONESELF, tenantName, ifRevision, ...settingsOf(edits) });
       return `Saved the limits of ${tenantName}.`;
     },
   });
 }
 
-function askToDelete({ tenantName }, onDeleted) {
+/**
+ * @param {TenantRow} tenant
+ * @param {string} selected The tenant in the URL.
+ */
+function askToDelete(tenant, selected) {
+  const { tenantName } = tenant;
+  const [Queues, Topics, Messages] = ["queues", "topics", "messages"].map((name) => number(figure(tenant, name)));
   openDialog({
-    title: `Delete ${tenantName}`,
+    title: `Delete the tenant ${tenantName}`,
     submit: "Delete",
     danger: true,
-    body: html`<p>The tenant must not have any users, queues, topics or dead letters.</p>`,
-    perform: async () => {
+    isGlobal: true,
+    body: html`
+      <p>A tenant can be deleted only when it has no users, queues, topics or dead letters.</p>
+      <${Facts} of=${{ Queues, Topics, Messages }} />`,
+    perform: async ({ call, go }) => {
       await call("DeleteTenant", { ...AS_ONESELF, tenantName });
-      onDeleted(tenantName);
+      if (selected === tenantName) {
+        go(link("tenants", AS_ONESELF));
+      }
       return `Deleted tenant ${tenantName}.`;
     },
   });
 }
 
-/** A column with the usage of a resource and its limit, which is highlighted once it is reached. */
-function usage(title, used, limit) {
+/**
+ * A column with the usage of a resource and its limit, which is highlighted once it is reached.
+ * @param {string} title
+ * @param {string} usedName
+ * @param {string} limitName
+ * @returns {Column<TenantRow>}
+ */
+function usage(title, usedName, limitName) {
+  /** @param {TenantRow} row */
   const cell = (row) => {
-    if (row[limit] === undefined) {
-      return number(row[used]);
+    const [used, limit] = [figure(row, usedName), figure(row, limitName)];
+    if (limit === undefined) {
+      return number(used);
     }
-    const text = `${number(row[used])} of ${number(row[limit])}`;
-    return row[used] >= row[limit] ? badge(text, "warn") : text;
+    const text = `${number(used)} of ${number(limit)}`;
+    return (used ?? 0) >= limit ? badge(text, "warn") : text;
   };
   return { title, cell, look: "figure" };
 }
 
-function ratesOf({ maxQps, maxBps }) {
-  return [maxQps && `${number(maxQps)} requests/s`, maxBps && `${bytes(maxBps)}/s`].filter(Boolean).join(", ");
+/** @param {TenantRow} tenant */
+function ratesOf(tenant) {
+  const [requests, sent] = [figure(tenant, "maxQps"), figure(tenant, "maxBps")];
+  return [requests && `${number(requests)} requests/s`, sent && `${bytes(sent)}/s`].filter(Boolean).join(", ");
 }
 
+/** @param {TenantRow} tenant */
 function nameOf({ tenantName, spread, unavailable }) {
-  return html`${tenantName} ${spread && badge("spread")} ${unavailable && badge("unavailable", "bad")}`;
+  return html`
+    <a href=${link("overview", { tenant: tenantName })}>${tenantName}</a> ${Boolean(spread) && badge("spread")}
+    ${unavailable && badge("unavailable", "bad")}`;
 }
 
-const SHARD = figures("Shard", (row) => row.shard);
+/** @type {Column<TenantRow>[]} */
 const USAGE = [
-  figures("Messages", (row) => row.messages),
+  figures("Messages", (row) => figure(row, "messages")),
   usage("Queues", "queues", "maxQueues"),
   usage("Topics", "topics", "maxTopics"),
   usage("Subscriptions", "subscriptions", "maxSubscriptions"),
@@ -115,29 +153,31 @@ const USAGE = [
   usage("HTTP leases", "leased", "maxLeased"),
   usage("Delayed", "delayed", "maxDelayed"),
   { title: "Rate limits", cell: ratesOf, look: "text" },
-  figures("Throttled", (row) => row.throttledTotal),
+  figures("Throttled", (row) => figure(row, "throttledTotal")),
 ];
 
-export function Tenants({ session, cluster, tenant, onTenantChoice }) {
-  const query = useList("DescribeTenants", AS_ONESELF);
-  const mayManage = session.tenant === "default";
-  const deleted = (name) => name === tenant && onTenantChoice(session.tenant);
-  const buttons = (row) => html`
-    <div class="row end">
-      <button disabled=${Boolean(row.unavailable)} onClick=${() => askForLimits(row)}>Limits…</button>
-      <button class="danger" disabled=${row.tenantName === "default"} onClick=${() => askToDelete(row, deleted)}>
-        Delete…
-      </button>
-    </div>`;
-  const columns = [
-    { title: "Name", cell: nameOf, look: "name" },
-    query.data?.tenantList.some((row) => "shard" in row) && SHARD,
-    ...USAGE,
-    mayManage && { cell: buttons, look: "buttons" },
-  ].filter(Boolean);
+/** @param {ScreenProps} props */
+export function Tenants({ session, cluster, tenant }) {
+  /** @param {TenantRow} row */
+  const buttons = (row) => [
+    !row.unavailable && opener("Limits", () => askForLimits(row)),
+    row.tenantName !== "default" && opener("Delete", () => askToDelete(row, tenant), "danger"),
+  ];
+  /** @param {Responses["DescribeTenants"]} data */
+  const view = ({ tenantList }) => {
+    const has = (/** @type {string} */ member) => tenantList.some((row) => member in row);
+    /** @type {Column<TenantRow>[]} */
+    const columns = [
+      { title: "Name", cell: nameOf, look: "name" },
+      ...(has("shard") ? [figures("Shard", (/** @type {TenantRow} */ row) => figure(row, "shard"))] : []),
+      ...(has("messages") ? USAGE : []),
+      ...(session.managesTenants ? [actions(buttons)] : []),
+    ];
+    return table(columns, tenantList, { keyOf: (row) => row.tenantName });
+  };
   return html`
     <${Heading} title="Tenants" about="Each tenant has its own queues, topics, users and limits.">
-      ${mayManage && html`<button class="primary" onClick=${() => askToCreate(cluster.data)}>New tenant…</button>`}
+      ${session.managesTenants && opener("New tenant", () => askToCreate(cluster.data), "primary")}
     <//>
-    <${List} query=${query} list="tenantList" columns=${columns} keyOf=${(row) => row.tenantName} />`;
+    ${list(useList("DescribeTenants", AS_ONESELF), view)}`;
 }

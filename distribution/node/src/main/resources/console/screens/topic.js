@@ -1,68 +1,77 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { call } from "../api.js";
+import { may } from "../api.js";
+import { count, nameText } from "../format.js";
 import { html } from "../lib/preact.js";
-import { Answered, Heading } from "../parts/blocks.js";
+import { askToPublish } from "../message/send.js";
+import { Tail } from "../message/tail.js";
+import { Trace } from "../message/trace.js";
+import { answered, Heading, NotFound, opener, tabsOf } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { askToPublish } from "../parts/send.js";
 import { AddressSettings } from "../parts/settings.js";
 import { useQuery } from "../query.js";
-import { Trace } from "../queue/trace.js";
 import { link } from "../route.js";
-import { TopicAttributes } from "../topic/attributes.js";
+import { TopicAttributesTab } from "../topic/attributes.js";
 import { askToSubscribe } from "../topic/subscribe.js";
-import { TopicSubscriptions } from "../topic/subscriptions.js";
+import { Subscriptions } from "../topic/subscriptions.js";
 import { QueueList } from "./queues.js";
 
-function Subscribers({ name, topic }) {
+/** @param {{ topic: TopicRow }} props */
+function Subscribers({ topic: { topicName, topicId } }) {
   return html`
-    ${topic && html`<${TopicSubscriptions} topicName=${name} />`}
-    <${QueueList} title="JMS, AMQP, MQTT and STOMP subscriptions" topicName=${name}
+    ${topicId && html`<${Subscriptions} title="Queue and HTTP subscriptions" filter=${{ topicName }} prefix="subscriptions." />`}
+    <${QueueList} title="JMS, AMQP, MQTT and STOMP subscriptions" topicName=${topicName}
       empty="No client has subscribed with these protocols." />`;
 }
 
-const Settings = ({ name }) => html`<${AddressSettings} address=${name} />`;
-
-const TABS = [
-  { id: "subscribers", title: "Subscribers", view: Subscribers },
-  { id: "attributes", title: "Attributes", view: TopicAttributes, needsCmq: true },
-  { id: "settings", title: "Address settings", view: Settings },
-  { id: "trace", title: "Trace", view: Trace, needsCmq: true },
-];
-
-function askToDelete({ topicName }) {
+/** @param {TopicRow} topic */
+function askToDelete({ topicName, subscriptions }) {
+  const blocked = html`<p class="notice warn">Delete its ${count(subscriptions, "subscription")} first.</p>`;
   openDialog({
-    title: `Delete ${topicName}`,
+    title: `Delete ${nameText(topicName)}`,
     submit: "Delete",
     danger: true,
-    body: html`<p>This permanently deletes the topic. It must not have any subscriptions.</p>`,
-    perform: async () => {
-      await call("DeleteTopic", { topicName });
-      location.assign(link("topics"));
-      return `Deleted ${topicName}.`;
+    body: html`<p>This permanently deletes the topic.</p>${subscriptions > 0 ? blocked : html`<p>It has no subscriptions.</p>`}`,
+    perform: async ({ call, go }) => {
+      await call("RemoveTopic", { topicName });
+      go(link("topics"));
+      return `Deleted ${nameText(topicName)}.`;
     },
   });
 }
 
-export function Topic({ parameters }) {
-  const { name } = parameters;
-  const { data, error } = useQuery("GetTopicAttributes", { topicName: name }, { live: false });
-  // CMQ actions cannot use every topic, and also find one whose name differs in case.
-  const topic = data?.topicName === name ? data : undefined;
-  const tabs = TABS.filter((tab) => topic || !tab.needsCmq);
-  const open = tabs.find((tab) => tab.id === parameters.tab) ?? TABS[0];
-  const entry = (tab) =>
-    html`<a href=${link("topic", { name, tab: tab.id })} aria-current=${tab === open}>${tab.title}</a>`;
-  const isKnown = data || (error && !error.isPassing);
-  const view = html`<${open.view} name=${name} topic=${topic} parameters=${parameters} />`;
-  const cmqButtons = html`
-    <button class="danger" onClick=${() => askToDelete(topic)}>Delete topic…</button>
-    <button onClick=${() => askToSubscribe(topic)}>Subscribe…</button>`;
+/**
+ * Only a topic with a `topicId` has attributes, a trace, and queue or HTTP subscriptions.
+ * @param {{ topic: TopicRow, parameters: Texts }} props
+ */
+function Found({ topic, parameters }) {
+  const { topicName, topicId } = topic;
+  const [tabs, open] = tabsOf("topic", parameters, [
+    { id: "subscribers", title: "Subscribers", view: Subscribers },
+    may(topic, "browse") && { id: "tail", title: "Tail", view: Tail },
+    topicId && { id: "attributes", title: "Attributes", view: TopicAttributesTab },
+    { id: "settings", title: "Address settings", view: AddressSettings },
+    topicId && may(topic, "trace") && { id: "trace", title: "Trace", view: Trace },
+  ]);
   return html`
-    <${Heading} title=${name} about="topic">
-      ${topic && cmqButtons}
-      <button class="primary" onClick=${() => askToPublish(name)}>Publish…</button>
+    <${Heading} title=${topicName} about="topic">
+      ${may(topic, "delete") && opener("Delete topic", () => askToDelete(topic), "danger")}
+      ${topicId && may(topic, "consume") && opener("Subscribe", () => askToSubscribe(topicName))}
+      ${may(topic, "send") && opener("Publish", () => askToPublish(topicName), "primary")}
     <//>
-    <nav class="tabs" aria-label="Topic views">${tabs.map(entry)}</nav>
-    ${isKnown ? view : html`<${Answered} query=${{ error }} />`}`;
+    ${tabs}
+    <${open.view} topic=${topic} address=${topicName} parameters=${parameters} />`;
+}
+
+/** @param {ScreenProps} props */
+export function Topic({ parameters, tenant }) {
+  const { name } = parameters;
+  // A leader of release 0.5.0 knows only the search.
+  const query = useQuery("DescribeTopics", { topicName: name, searchWord: name });
+  return answered(query, ({ topicList }) => {
+    const topic = topicList.find(({ topicName }) => topicName === name);
+    return topic
+      ? html`<${Found} topic=${topic} parameters=${parameters} />`
+      : html`<${NotFound}>The tenant ${tenant} has no topic ${nameText(name)} that you may see.<//>`;
+  });
 }

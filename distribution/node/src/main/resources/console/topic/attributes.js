@@ -1,45 +1,49 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { call } from "../api.js";
-import { time } from "../format.js";
+import { may } from "../api.js";
+import { nameText, time } from "../format.js";
 import { html } from "../lib/preact.js";
-import { Card, Facts } from "../parts/blocks.js";
-import { changesOf, Form, Switch } from "../parts/form.js";
-import { tell } from "../parts/notices.js";
-import { BYTES, parseQuantities, quantityFields } from "../parts/quantities.js";
-import { refresh } from "../query.js";
+import { answered, Card, Facts } from "../parts/blocks.js";
+import { Form, Revision, requireEdits, Switch } from "../parts/form.js";
+import { act } from "../parts/outcomes.js";
+import { BYTES, quantityFields, quantityText } from "../parts/quantities.js";
+import { useQuery } from "../query.js";
+import { route } from "../route.js";
 
-const QUANTITIES = {
-  maxMsgSize: { label: "Maximum message size", units: BYTES, min: 1024, max: 1_048_576, unset: "" },
-};
+const SIZE = { label: "Maximum message size", units: BYTES, min: 1024, max: 1_048_576, unset: "1 MiB" };
 
-export function TopicAttributes({ topic }) {
-  const initial = { maxMsgSize: `${topic.maxMsgSize}`, trace: `${topic.trace}` };
-  const save = async (values) => {
-    const changes = changesOf(initial, parseQuantities(QUANTITIES, values));
-    if (changes.maxMsgSize === "none") {
-      throw new Error("Enter a maximum message size.");
-    }
-    if (Object.keys(changes).length === 0) {
-      throw new Error("There are no changes to save.");
-    }
-    await call("SetTopicAttributes", { topicName: topic.topicName, ...changes });
-    refresh();
-    tell("Saved the attributes.");
+/** @param {{ topic: TopicRow }} props */
+export function TopicAttributesTab({ topic }) {
+  const { topicName } = topic;
+  /** @type {(values: Texts, edits: Texts) => unknown} */
+  const save = ({ ifRevision }, edits) => {
+    requireEdits(edits);
+    const changes = { topicName, ifRevision, ...edits, ...(edits.maxMsgSize === "" && { maxMsgSize: SIZE.max }) };
+    const place = JSON.stringify(route());
+    return act(
+      `Change ${nameText(topicName)}`,
+      ({ call }) => call("SetTopicAttributes", changes).then(() => "Saved the attributes."),
+      { isOpen: () => JSON.stringify(route()) === place },
+    );
   };
-  const definition = {
-    ID: topic.topicId,
-    "Subscriptions filter by": topic.filterType === 2 ? "routing keys" : "tags",
-    Created: time(topic.createTime * 1000),
-  };
-  return html`
-    <${Card} title="Attributes">
+  return answered(useQuery("GetTopicAttributes", { topicName }, { live: false }), (attributes) => {
+    const maxMsgSize = `${attributes.maxMsgSize}`;
+    const form = html`
       <${Form} submit="Save" onSubmit=${save}>
+        <${Revision} of=${attributes} />
         <div class="columns">
-          ${quantityFields(QUANTITIES, initial)}
-          <${Switch} label="Trace" name="trace" initial=${initial.trace} />
+          ${quantityFields({ maxMsgSize: SIZE }, { maxMsgSize })}
+          <${Switch} label="Trace" name="trace" initial=${`${attributes.trace}`} />
         </div>
-      <//>
-    <//>
-    <${Card} title="Definition"><${Facts} of=${definition} /><//>`;
+      <//>`;
+    const values = { [SIZE.label]: quantityText(SIZE, maxMsgSize), Trace: ["off", "on"][attributes.trace] };
+    const definition = {
+      ID: attributes.topicId,
+      "Subscriptions filter by": attributes.filterType === 2 ? "routing keys" : "tags",
+      Created: time(attributes.createTime * 1000),
+    };
+    return html`
+      <${Card} title="Attributes">${may(topic, "change") ? form : html`<${Facts} of=${values} />`}<//>
+      <${Card} title="Definition"><${Facts} of=${definition} /><//>`;
+  });
 }

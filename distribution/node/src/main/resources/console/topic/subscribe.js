@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { call } from "../api.js";
+import { nameText } from "../format.js";
 import { html, useState } from "../lib/preact.js";
+import { answered } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { changesOf, Field, Switch } from "../parts/form.js";
+import { Field, Revision, requireEdits, Switch, settingsOf } from "../parts/form.js";
+import { useQuery } from "../query.js";
 
 const FORMATS = ["JSON", "SIMPLIFIED", "CLOUDEVENTS_BINARY", "CLOUDEVENTS_STRUCTURED"];
 
@@ -13,14 +15,13 @@ const DEFAULTS = {
   notifyStrategy: "EXPONENTIAL_DECAY_RETRY",
   notifyContentFormat: "JSON",
   deadLetterQueueName: "",
-  signatureKey: "",
   ordered: "0",
   includeMetadata: "1",
 };
 
-const isUrl = (endpoint) => endpoint.includes("://");
-const linesOf = (text) => text.match(/\S([^\r\n]*\S)?/g) ?? [];
+const isUrl = (/** @type {string} */ endpoint) => endpoint.includes("://");
 
+/** @param {{ initial: Texts, isSigned?: boolean }} props */
 function HttpInputs({ initial, isSigned }) {
   const hint = isSigned && "Leave empty to keep the current key, or enter none to stop signing.";
   return html`
@@ -35,12 +36,15 @@ function HttpInputs({ initial, isSigned }) {
       <${Switch} label="Strict order" name="ordered" initial=${initial.ordered} />
       <${Switch} label="Include metadata" name="includeMetadata" initial=${initial.includeMetadata} />
     </div>
-    <${Field} label="Dead-letter queue" name="deadLetterQueueName" placeholder="default from broker.xml"
+    <${Field} label="Dead-letter queue" name="deadLetterQueueName" placeholder="from broker.xml"
       initial=${initial.deadLetterQueueName} />
     <${Field} label="Signature key" name="signatureKey" type="password" autocomplete="new-password" hint=${hint} />`;
 }
 
-/** The inputs for the endpoint and the filter. Those for HTTP appear when the endpoint is a URL. */
+/**
+ * The inputs for the endpoint and the filter. Those for HTTP appear when the endpoint is a URL.
+ * @param {{ initial: Texts, filter: string[], hasBindingKeys: boolean, isSigned?: boolean }} props
+ */
 function Inputs({ initial, filter, hasBindingKeys, isSigned }) {
   const [isHttp, setHttp] = useState(isUrl(initial.endpoint));
   const filterHint = hasBindingKeys
@@ -49,60 +53,72 @@ function Inputs({ initial, filter, hasBindingKeys, isSigned }) {
   return html`
     <${Field} label="Endpoint" name="endpoint" required initial=${initial.endpoint}
       hint="A queue name, or a URL that starts with http:// or https://."
-      onInput=${(event) => setHttp(isUrl(event.target.value))} />
-    <${Field} label=${hasBindingKeys ? "Binding keys" : "Filter tags"} name="filter" as="textarea" rows="2"
-      required=${hasBindingKeys} initial=${filter.join("\n")} hint=${filterHint} />
+      onInput=${(/** @type {{ target: HTMLInputElement }} */ { target }) => setHttp(isUrl(target.value))} />
+    <${Field} label=${hasBindingKeys ? "Binding keys" : "Filter tags"} name=${hasBindingKeys ? "bindingKey" : "filterTag"}
+      as="textarea" rows="2" required=${hasBindingKeys} initial=${filter.join("\n")} hint=${filterHint} />
     ${isHttp && html`<${HttpInputs} initial=${initial} isSigned=${isSigned} />`}`;
 }
 
-const filterParameters = (text, hasBindingKeys) => ({ [hasBindingKeys ? "bindingKey" : "filterTag"]: linesOf(text) });
+/** @param {Texts} edits */
+function parametersOf({ bindingKey, filterTag, ...others }) {
+  const [keys, tags] = [bindingKey, filterTag].map((text) => text?.match(/\S([^\r\n]*\S)?/g) ?? []);
+  const isCleared = filterTag !== undefined && tags.length === 0;
+  return { ...settingsOf(others), bindingKey: keys, filterTag: tags, clearFilterTags: isCleared ? 1 : undefined };
+}
 
-export function askToSubscribe({ topicName, filterType }) {
-  const hasBindingKeys = filterType === 2;
+/** @param {{ topicName: string }} props */
+function NewInputs({ topicName }) {
+  return answered(
+    useQuery("GetTopicAttributes", { topicName }, { live: false }),
+    ({ filterType }) => html`<${Inputs} initial=${DEFAULTS} filter=${[]} hasBindingKeys=${filterType === 2} />`,
+  );
+}
+
+/** @param {string} topicName */
+export function askToSubscribe(topicName) {
   openDialog({
-    title: `Subscribe to ${topicName}`,
+    title: `Subscribe to ${nameText(topicName)}`,
     submit: "Subscribe",
-    body: html`
-      <${Field} label="Name" name="subscriptionName" required />
-      <${Inputs} initial=${DEFAULTS} filter=${[]} hasBindingKeys=${hasBindingKeys} />`,
-    perform: async (values) => {
-      const { subscriptionName, endpoint, filter } = values;
-      await call("Subscribe", {
-        topicName,
-        subscriptionName,
-        protocol: isUrl(endpoint) ? "http" : "queue",
-        ...changesOf(DEFAULTS, values),
-        ...filterParameters(filter, hasBindingKeys),
-      });
-      return `Created subscription ${subscriptionName}.`;
+    body: html`<${Field} label="Name" name="subscriptionName" required /><${NewInputs} topicName=${topicName} />`,
+    perform: async ({ call, edits }) => {
+      const protocol = isUrl(edits.endpoint ?? "") ? "http" : "queue";
+      await call("Subscribe", { topicName, protocol, ...parametersOf(edits) });
+      return `Created subscription ${edits.subscriptionName}.`;
     },
   });
 }
 
+/**
+ * After a conflict, the inputs follow the subscription's new settings.
+ * @param {{ listed: SubscriptionRow }} props
+ */
+function ChangeInputs({ listed }) {
+  const { topicName, subscriptionName } = listed;
+  const query = useQuery(
+    "DescribeSubscriptions",
+    { topicName, searchWord: subscriptionName, limit: 1000 },
+    { live: false },
+  );
+  const row = query.data?.subscriptionList.find((one) => one.subscriptionName === subscriptionName) ?? listed;
+  const initial = Object.fromEntries([...Object.keys(DEFAULTS), "owner"].map((name) => [name, `${row[name] ?? ""}`]));
+  return html`
+    <${Revision} of=${row} />
+    <${Inputs} initial=${initial} filter=${[...row.bindingKey, ...row.filterTag]}
+      hasBindingKeys=${row.bindingKey.length > 0} isSigned=${row.signed === 1} />
+    <${Field} label="Owner" name="owner" initial=${initial.owner} required=${initial.owner !== ""}
+      hint="Messages are delivered while this user may consume the topic." />`;
+}
+
+/** @param {SubscriptionRow} subscription */
 export function askToChange(subscription) {
-  const { topicName, subscriptionName, bindingKey, filterTag, signed } = subscription;
-  const hasBindingKeys = bindingKey.length > 0;
-  const fields = [...Object.keys(DEFAULTS), "owner"];
-  const initial = Object.fromEntries(fields.map((name) => [name, `${subscription[name] ?? ""}`]));
-  const filter = [...bindingKey, ...filterTag];
+  const { topicName, subscriptionName } = subscription;
   openDialog({
-    title: `Change ${subscriptionName}`,
+    title: `Change ${subscriptionName} of ${nameText(topicName)}`,
     submit: "Save",
-    body: html`
-      <${Inputs} initial=${initial} filter=${filter} hasBindingKeys=${hasBindingKeys} isSigned=${signed === 1} />
-      <${Field} label="Owner" name="owner" initial=${initial.owner} required=${initial.owner !== ""}
-        hint="Messages are delivered while this user may consume the topic." />`,
-    perform: async (values) => {
-      const names = { topicName, subscriptionName };
-      const isFilterChanged = values.filter.replaceAll("\r", "") !== filter.join("\n");
-      await call("SetSubscriptionAttributes", {
-        ...names,
-        ...changesOf(initial, values),
-        ...(isFilterChanged && filterParameters(values.filter, hasBindingKeys)),
-      });
-      if (isFilterChanged && linesOf(values.filter).length === 0) {
-        await call("ClearSubscriptionFilterTags", names);
-      }
+    body: html`<${ChangeInputs} listed=${subscription} />`,
+    perform: async ({ call, values: { ifRevision }, edits }) => {
+      requireEdits(edits);
+      await call("SetSubscriptionAttributes", { topicName, subscriptionName, ifRevision, ...parametersOf(edits) });
       return `Saved subscription ${subscriptionName}.`;
     },
   });

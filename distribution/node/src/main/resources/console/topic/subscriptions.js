@@ -1,47 +1,44 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { call } from "../api.js";
-import { age, count, time } from "../format.js";
-import { html, useState } from "../lib/preact.js";
-import { Answered, badge, Card, queueLink, topicLink } from "../parts/blocks.js";
+import { may } from "../api.js";
+import { age, count, nameText, time } from "../format.js";
+import { html } from "../lib/preact.js";
+import { badge, badges, opener, queueLink, topicLink } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { List, Pager, page, useList } from "../parts/list.js";
-import { tell } from "../parts/notices.js";
-import { figures, Table } from "../parts/table.js";
-import { refresh, useQuery } from "../query.js";
+import { list, useList } from "../parts/list.js";
+import { act } from "../parts/outcomes.js";
+import { actions, figures, table } from "../parts/table.js";
 import { askToChange } from "./subscribe.js";
 
 const TONES = { ok: "good", retrying: "warn", failing: "bad" };
 
-const keyOf = (row) => `${row.topicName}/${row.subscriptionName}`;
-
-async function retry({ topicName, subscriptionName }) {
-  try {
-    await call("RetrySubscription", { topicName, subscriptionName });
-    tell(`Retrying ${subscriptionName}.`);
-  } catch (error) {
-    tell(error.message);
-  }
-  refresh();
-}
-
-function askToDelete({ topicName, subscriptionName, msgCount }) {
-  const loss = msgCount > 0 && html` The ${count(msgCount, "message")} that it has not pushed will be lost.`;
-  openDialog({
-    title: `Delete ${subscriptionName}`,
-    submit: "Delete",
-    danger: true,
-    body: html`<p>The subscription no longer receives the messages of <b>${topicName}</b>.${loss}</p>`,
-    perform: () => call("Unsubscribe", { topicName, subscriptionName }).then(() => `Deleted ${subscriptionName}.`),
+/** @param {SubscriptionRow} subscription */
+function retry({ topicName, subscriptionName }) {
+  return act(`Retry ${subscriptionName}`, async ({ call }) => {
+    const { msgCount } = await call("RetrySubscription", { topicName, subscriptionName });
+    return `Ended the retry delay of ${count(msgCount, "message")}. The list shows whether the endpoint accepts them.`;
   });
 }
 
-function filterOf({ filterTag, bindingKey }) {
-  const words = [...filterTag, ...bindingKey];
-  return words.length === 0 ? "all messages" : html`<div class="row">${words.map((word) => badge(word))}</div>`;
+/** @param {SubscriptionRow} subscription */
+function askToDelete({ topicName, subscriptionName, protocol, endpoint, msgCount }) {
+  openDialog({
+    title: `Delete ${subscriptionName} of ${nameText(topicName)}`,
+    submit: "Delete",
+    danger: true,
+    body: html`
+      <p><b>${endpoint}</b> no longer receives the topic's messages. ${protocol === "queue" && "That queue and its messages stay."}</p>
+      <p>The subscription's backlog of <b>${count(msgCount, "message")}</b> is permanently deleted.</p>`,
+    perform: ({ call }) =>
+      call("Unsubscribe", { topicName, subscriptionName }).then(() => `Deleted ${subscriptionName}.`),
+  });
 }
 
-function stateOf({ holdReason, pushState, failingSinceMillis, nextAttemptMillis }, nowMillis) {
+/**
+ * @param {SubscriptionRow} subscription
+ * @param {number} nowMillis
+ */
+function stateOf({ holdReason, pushState, failingSinceMillis, nextAttemptMillis = 0 }, nowMillis) {
   if (holdReason) {
     return html`${badge("held", "bad")}<div class="muted">${holdReason}</div>`;
   }
@@ -50,50 +47,56 @@ function stateOf({ holdReason, pushState, failingSinceMillis, nextAttemptMillis 
   return pushState && html`${badge(pushState + since, TONES[pushState])}<div class="muted">${next}</div>`;
 }
 
+/** @param {SubscriptionRow} subscription */
 function errorOf({ lastError, lastErrorMillis }) {
   return lastError && html`${lastError}<div class="muted">${time(lastErrorMillis)}</div>`;
 }
 
+/** @param {SubscriptionRow} row */
 function buttons(row) {
-  return html`
-    <div class="row end">
-      ${row.pushState && html`<button disabled=${row.msgCount === 0} onClick=${() => retry(row)}>Retry now</button>`}
-      <button onClick=${() => askToChange(row)}>Change…</button>
-      <button class="danger" onClick=${() => askToDelete(row)}>Delete…</button>
-    </div>`;
+  return (
+    may(row, "change") && [
+      row.pushState && html`<button disabled=${row.msgCount === 0} onClick=${() => retry(row)}>Retry now</button>`,
+      opener("Change", () => askToChange(row)),
+      opener("Delete", () => askToDelete(row), "danger"),
+    ]
+  );
 }
 
+/**
+ * @param {number} nowMillis
+ * @returns {Column<SubscriptionRow>[]}
+ */
 function columnsAt(nowMillis) {
   return [
+    { title: "Topic", cell: (row) => topicLink(row.topicName), look: "name" },
     { title: "Name", cell: (row) => row.subscriptionName, look: "name" },
     {
       title: "Endpoint",
       cell: (row) => (row.protocol === "queue" ? queueLink(row.endpoint) : row.endpoint),
       look: "text",
     },
-    { title: "Filter", cell: filterOf, look: "text" },
+    { title: "Filter", cell: (row) => badges([...row.filterTag, ...row.bindingKey]) || "all messages", look: "text" },
     { title: "Owner", cell: (row) => row.owner ?? html`<span class="muted">none</span>`, look: "text" },
     figures("Backlog", (row) => (row.pushState || row.msgCount > 0 ? row.msgCount : undefined)),
     { title: "State", cell: (row) => stateOf(row, nowMillis) },
     { title: "Last error", cell: errorOf, look: "text" },
-    { cell: buttons, look: "buttons" },
+    actions(buttons),
   ];
 }
 
-/** Lists the subscriptions of one topic. The search and the page in the URL belong to the topic's subscriber queues. */
-export function TopicSubscriptions({ topicName }) {
-  const [offset, setOffset] = useState(0);
-  const query = useQuery("DescribeSubscriptions", { topicName, offset, limit: page().limit });
-  const rows = ({ subscriptionList, totalCount, timeMillis }) => html`
-    <${Table} columns=${columnsAt(timeMillis)} rows=${subscriptionList} keyOf=${keyOf} empty="No subscriptions." />
-    <${Pager} offset=${offset} shown=${subscriptionList.length} total=${totalCount} onTurn=${setOffset} />`;
-  return html`<${Card} title="CMQ subscriptions"><${Answered} query=${query}>${rows}<//><//>`;
-}
-
-/** Lists the subscriptions of all topics. */
-export function AllSubscriptions() {
-  const query = useList("DescribeSubscriptions");
-  const topic = { title: "Topic", cell: (row) => topicLink(row.topicName), look: "name" };
-  return html`<${List} query=${query} list="subscriptionList" columns=${[topic, ...columnsAt(query.data?.timeMillis)]}
-    keyOf=${keyOf} empty="No CMQ subscriptions are visible to you." />`;
+/**
+ * Lists the queue and HTTP subscriptions of one topic, of one owner, or all.
+ * @param {{ title?: string, filter?: { topicName?: string, owner?: string }, prefix?: string }} props
+ */
+export function Subscriptions({ title, filter = {}, prefix }) {
+  return list(
+    useList("DescribeSubscriptions", filter, prefix),
+    ({ subscriptionList, timeMillis }) =>
+      table(columnsAt(timeMillis).slice(filter.topicName ? 1 : 0), subscriptionList, {
+        keyOf: (row) => `${row.topicName}/${row.subscriptionName}`,
+        empty: "No subscriptions.",
+      }),
+    { title, prefix },
+  );
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.testing.MissingPrerequisite;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -31,9 +33,14 @@ import org.openqa.selenium.logging.LogType;
  * performed.
  */
 public final class Browser implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("quorummq.browser.seconds", 120));
     private static final Path SCREENSHOTS = Path.of(System.getProperty("quorummq.screenshots", "target/screenshots"));
-    private static final String ACTIVE_ROOT = "(document.querySelector('dialog[open]') ?? document.body)";
+    private static final String ACTIVE_ROOT =
+            "([...document.querySelectorAll('dialog[open]')].findLast(one => one.contains(document.activeElement))"
+                    + " ?? document.querySelector('dialog[open]') ?? document.body)";
+
+    private static final String FITS =
+            "[document.documentElement, ...document.querySelectorAll('dialog[open]')].every(one => one.scrollWidth <= one.clientWidth)";
 
     private final ChromeDriver driver;
 
@@ -72,7 +79,7 @@ public final class Browser implements AutoCloseable {
         driver = new ChromeDriver(
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(program("chromedriver"))
-                        .withTimeout(PATIENCE)
+                        .withTimeout(Duration.ofMinutes(2))
                         .build(),
                 options);
     }
@@ -93,6 +100,25 @@ public final class Browser implements AutoCloseable {
         driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
         driver.get(url);
         return resize(1280, 800);
+    }
+
+    public String url() {
+        return String.valueOf(driver.getCurrentUrl());
+    }
+
+    /** Replaces the tab by one that shows the URL and shares only the cookies, as a link from a colleague does. */
+    public Browser openInNewTab(String url) {
+        var before = driver.getWindowHandle();
+        var opened = driver.switchTo().newWindow(WindowType.TAB).getWindowHandle();
+        driver.switchTo().window(before).close();
+        driver.switchTo().window(opened).get(url);
+        return resize(1280, 800);
+    }
+
+    public Browser downloadTo(Path directory) {
+        driver.executeCdpCommand(
+                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
+        return this;
     }
 
     public Browser resize(int width, int height) {
@@ -146,7 +172,7 @@ public final class Browser implements AutoCloseable {
 
     private static String control(String name) {
         return "//*[self::a or self::button or self::summary][normalize-space() = '" + name + "' or @aria-label = '"
-                + name + "']";
+                + name + "' or @title = '" + name + "']";
     }
 
     /** Replaces the contents of the named field. */
@@ -193,6 +219,75 @@ public final class Browser implements AutoCloseable {
         return this;
     }
 
+    /** Presses Tab until the named control has the focus, and then Enter. */
+    public Browser reachByKeyboard(String name) {
+        var isFocused = "const focused = document.activeElement;"
+                + " return focused.matches('a, button, summary') && [focused.innerText.trim(), focused.ariaLabel].includes(arguments[0])";
+        return eventually(
+                        Duration.ofMillis(1),
+                        () -> assertThat(press(Keys.TAB).driver.executeScript(isFocused, name))
+                                .as(name)
+                                .isEqualTo(true))
+                .press(Keys.ENTER);
+    }
+
+    /** Lets the node execute the next such call, but keeps its response from the page until {@link #releaseResponse}. */
+    public Browser holdResponse(String call) {
+        driver.executeScript("""
+            const [path, original] = ["api/" + arguments[0], window.fetch];
+            window.held = { ...Promise.withResolvers(), hasArrived: false };
+            window.fetch = async (url, options) => {
+              const response = await original(url, options);
+              if (url === path) {
+                [window.fetch, held.hasArrived] = [original, true];
+                await held.promise;
+              }
+              return response;
+            };""", call);
+        return this;
+    }
+
+    public Browser releaseResponse() {
+        awaitCondition("held.hasArrived").driver.executeScript("held.resolve()");
+        return this;
+    }
+
+    /** Ends the held call as a broken connection would. */
+    public Browser loseResponse() {
+        awaitCondition("held.hasArrived").driver.executeScript("held.reject(new TypeError('Failed to fetch'))");
+        return this;
+    }
+
+    /** Waits until the named field is marked as invalid, and is described by the text. */
+    public Browser awaitErrorAt(String field, String text) {
+        return eventually(() -> {
+            var input = activeElementRoot().findElement(By.name(field));
+            assertThat(input.getDomAttribute("aria-invalid")).as(text()).isEqualTo("true");
+            assertThat(driver.findElement(By.id(input.getDomAttribute("aria-describedby")))
+                            .getText())
+                    .contains(text);
+        });
+    }
+
+    /** Checks the page with axe-core: at the width of a phone, and in the other theme at the width of a desktop. */
+    public Browser assertAccessible() throws IOException {
+        awaitNoText("Loading…");
+        if (!Boolean.TRUE.equals(driver.executeScript("return 'axe' in window"))) {
+            try (var script = Browser.class.getResourceAsStream("/axe.min.js")) {
+                driver.executeScript(new String(script.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        for (var width : List.of(360, 1280)) {
+            resize(width, 800).awaitCondition(FITS);
+            var violations = driver.executeScript("""
+                document.documentElement.style.colorScheme = innerWidth < 1000 ? "dark" : "light";
+                return axe.run().then(({ violations }) =>
+                  violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)));""");
+            assertThat((List<?>) violations).as("%s at %d pixels", url(), width).isEmpty();
+        }
+        return this;
+    }
+
     /** Waits until all given texts are shown. Runs of whitespace are treated as a single space. */
     public Browser awaitText(String... texts) {
         return eventually(() -> assertThat(text()).contains(texts));
@@ -234,7 +329,7 @@ public final class Browser implements AutoCloseable {
 
     /** Takes a screenshot, after waiting until the page has loaded and is no wider than the window. */
     public Browser screenshot(String name) throws IOException {
-        awaitNoText("Loading…").awaitCondition("document.documentElement.scrollWidth <= innerWidth");
+        awaitNoText("Loading…").awaitCondition(FITS);
         Files.write(
                 Files.createDirectories(SCREENSHOTS).resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
         return this;

@@ -127,7 +127,7 @@ final class ConsoleIT {
                 .awaitText("Depth", "Messages 12 Size", "KiB Leased 0")
                 .click("Messages")
                 .choose("delayed")
-                .click("Browse")
+                .click("Search")
                 .awaitText("pay soon");
         browser.click("Topics")
                 .click("New topic…")
@@ -213,13 +213,14 @@ final class ConsoleIT {
                 .clickFirst("binary", "button")
                 .awaitText("00 ff 41 ..A")
                 .press(Keys.ESCAPE);
-        browser.click("Next")
-                .awaitText("21–23", "Apply to every waiting message in the queue (23)")
+        browser.click("Next page")
+                .awaitText("First page")
+                .awaitNoText("grüße")
                 .fill("selector", "note IS NULL")
-                .click("Browse")
+                .click("Search")
                 .awaitText("grüße")
                 .awaitNoText("filler");
-        browser.click("Purge…").click("Purge").awaitText("Purged 23 messages.", "No visible messages");
+        browser.click("Purge…").click("Purge").awaitText("Purged 23 messages.", "No message matches.");
         browser.click("Delete…")
                 .click("Delete")
                 .awaitText("Deleted org.scratch.")
@@ -249,7 +250,7 @@ final class ConsoleIT {
                 .fill("propertyValue.1", "9007199254740993")
                 .choose("long")
                 .screenshot("publish");
-        browser.choose("int").click("Publish").awaitText("Property id has the value", "to 2147483647");
+        browser.choose("int").click("Publish").awaitErrorAt("propertyValue.1", "to 2147483647");
         browser.choose("long").fill("msgType", "<b>photo").click("Publish").awaitText("Published message");
 
         browser.click("album").awaitText("Depth").click("Messages").clickFirst("binary", "button");
@@ -279,9 +280,9 @@ final class ConsoleIT {
 
         browser.click("Balance").awaitText("entered since then");
         browser.click("Attributes").awaitText("Retention").screenshot("attributes");
-        browser.fill("visibilityTimeout", "99999").click("Preview…").awaitText("43200");
+        browser.fill("visibilityTimeout", "99999").click("Preview…").awaitText("Enter 1 second to 12 hours.");
         browser.fill("visibilityTimeout", "45")
-                .fill("deadLetterQueueName", "reminders")
+                .fill("deadLetterQueue", "reminders")
                 .fill("maxReceiveCount", "3");
         browser.click("Preview…")
                 .awaitText("Visibility timeout 30 seconds → 45 seconds")
@@ -290,10 +291,10 @@ final class ConsoleIT {
         browser.click("Activity")
                 .awaitText("Depth")
                 .click("Attributes")
-                .awaitCondition("document.forms[0].deadLetterQueueName.value === 'reminders'");
+                .awaitCondition("document.forms[0].deadLetterQueue.value === 'reminders'");
         browser.click("Rewind…")
                 .click("Preview")
-                .awaitText("1 message will be redelivered")
+                .awaitText("will deliver 1 message again")
                 .click("Rewind")
                 .awaitText("Rewound");
 
@@ -329,7 +330,7 @@ final class ConsoleIT {
         }
         browser.click("Queues").fill("search", "labels").click("warehouse.labels");
         browser.awaitText("Depth").click("Attributes").click("Change…");
-        browser.fill("seconds", "2 min").click("Save").awaitText("Acknowledgement timeout: 2 minutes");
+        browser.fill("ackTimeoutSeconds", "2 min").click("Save").awaitText("Acknowledgement timeout 2 minutes");
 
         assertThat(logs()).containsPattern("audit.*operator.*closed consumer .* of queue org.held");
     }
@@ -356,7 +357,7 @@ final class ConsoleIT {
         var bodies = shop.deadLetter("com.acme.payments", 24);
         shop.call("DeclareQueue", Map.of("queueName", "parked"));
         logIn(follower(), OPERATOR).click("Dead letters").click("Browse 24");
-        browser.awaitText("Apply to every matching message in the queue");
+        browser.awaitText("Every match in the queue");
         browser.clickFirst(":4701,", "input")
                 .clickFirst(":4702,", "input")
                 .awaitText("2 selected messages")
@@ -370,7 +371,11 @@ final class ConsoleIT {
 
         browser.clickFirst(":4700,", "button")
                 .awaitText(
-                        "\"account\": 9007199254740993", "note express", "Attempts 1", "History", "com.acme.payments")
+                        "\"account\": 9007199254740993",
+                        "note express",
+                        "Receive count 1",
+                        "History",
+                        "com.acme.payments")
                 .screenshot("message");
         browser.click("Discard…").click("Discard").awaitText("discarded done 1");
 
@@ -378,7 +383,7 @@ final class ConsoleIT {
                 .click("Browse 21", "Redrive…")
                 .fill("rate", "1")
                 .click("Redrive");
-        browser.awaitText("running").screenshot("dead-letters").click("Stop").awaitText("cancelled");
+        browser.awaitText("running").screenshot("dead-letters").click("Stop").awaitText("stopped");
         browser.click("com.acme.payments", "Redrive…").click("Redrive");
         awaitBodies("com.acme.payments", bodies.subList(3, 24));
         assertThat(shop.bodies("com.acme.shipping")).isEmpty();
@@ -446,14 +451,20 @@ final class ConsoleIT {
                 .awaitText("Copy the key");
         var helpdesk = new Credential("helpdesk", browser.text().replaceFirst(".* Key (\\w+).*", "$1"));
         browser.click("Close")
-                .click("helpdesk", "Roles…")
+                .click("helpdesk")
+                .click("Roles…")
                 .fill("roles", "support")
                 .click("Save")
+                .awaitText("reminders browse support")
+                .click("Users")
                 .awaitText("helpdesk support")
                 .screenshot("users");
 
         logIn(follower(), helpdesk).click("Queues").awaitText("reminders").awaitNoText("orders", "Users");
-        browser.click("reminders").click("Purge…").click("Purge").awaitText("Permission denied");
+        browser.click("reminders")
+                .click("Messages")
+                .awaitText("pay soon", "Export…")
+                .awaitNoText("Purge…", "Discard…");
         ConsoleClient.of(leader().at(Port.ADMIN)).loggedIn(OPERATOR).call("RemoveUser", Map.of("user", "helpdesk"));
 
         browser.awaitText("Your session has ended.");
@@ -577,8 +588,8 @@ final class ConsoleIT {
         browser.awaitText(
                 "The leader of shard 1 changed from", " to " + others.get(0).label() + ".");
 
-        browser.chooseTenant("initech").click("Users").click("of-initech", "Near…");
-        browser.fill("near", "reports").click("Save").awaitText("of-initech quorummq-admin full access reports");
+        browser.chooseTenant("initech").click("Users").click("of-initech").click("Near…");
+        browser.fill("near", "reports").click("Save").awaitText("near reports");
         browser.chooseTenant("default").click("Tenants").awaitText("Name Shard", "initech 1");
         new ConsoleScenarios(browser.click("Overview"), shop).showStalledWorkAndPartialLists();
         assertThat(logs()).contains("operator (console): requested cluster command shard-transfer");

@@ -24,7 +24,7 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
             browser.click("Topics").click("shipments").click("Subscribe…");
             browser.fill("subscriptionName", "carrier")
                     .fill("endpoint", endpoint.address())
-                    .fill("filter", "express\nfragile")
+                    .fill("filterTag", "express\nfragile")
                     .choose("SIMPLIFIED")
                     .fill("signatureKey", "keyForTests")
                     .screenshot("subscribe")
@@ -33,8 +33,9 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
             shop.call("PublishMessage", Map.of("topicName", "shipments", "msgBody", "parcel", "msgTag.1", "express"));
 
             browser.click("Overview").awaitText("subscription carrier to shipments has been failing", "status 503");
-            browser.click("shipments")
-                    .awaitText("1 failing for", "next attempt in", "status 503 with Retry-After")
+            browser.click("carrier")
+                    .click("shipments")
+                    .awaitText("Subscribe…", "1 failing for", "next attempt in", "status 503 with Retry-After")
                     .screenshot("subscriptions");
             status.set(204);
             browser.click("carrier", "Retry now").awaitText("express fragile operator 0 ok");
@@ -43,8 +44,8 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
                     .hasSize(2)
                     .allSatisfy(post -> assertThat(post.bytes()).asString().isEqualTo("parcel"));
         }
-        browser.click("Topics").click("CMQ subscriptions").awaitText("prices to-orders orders all messages");
-        browser.click("carrier", "Change…").fill("filter", "").click("Save").awaitNoText("express");
+        browser.click("Topics").click("Queue and HTTP subscriptions").awaitText("prices to-orders orders all messages");
+        browser.click("carrier", "Change…").fill("filterTag", "").click("Save").awaitNoText("express");
         browser.awaitText("Saved subscription carrier.");
         assertThat(shop.call("GetSubscriptionAttributes", HOOK).members())
                 .containsEntry("signed", 1)
@@ -59,15 +60,15 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
     void createChangeTraceAndDeleteTopic() {
         shop.call("CreateQueue", Map.of("queueName", "forecasts"));
         browser.click("Topics").click("New topic…").fill("name", "prices");
-        browser.choose("Filter by routing keys").click("Create").awaitText("The name is already in use");
+        browser.choose("Filter by routing keys").click("Create").awaitErrorAt("name", "");
         browser.fill("name", "weather").click("Create").click("Attributes");
-        browser.fill("maxMsgSize", "").click("Save").awaitText("Enter a maximum message size.");
-        browser.fill("maxMsgSize", "1").click("Save").awaitText("maxMsgSize=1,");
+
+        browser.fill("maxMsgSize", "1").click("Save").awaitErrorAt("maxMsgSize", "Enter 1 KiB to 1 MiB.");
         browser.fill("maxMsgSize", "2 KB").choose("on").click("Save").awaitText("Saved the attributes.");
         browser.click("Subscribers").click("Subscribe…").awaitText("Binding keys");
         browser.fill("subscriptionName", "europe")
                 .fill("endpoint", "forecasts")
-                .fill("filter", "eu.#")
+                .fill("bindingKey", "eu.#")
                 .click("Subscribe")
                 .awaitText("europe forecasts eu.#");
 
@@ -83,8 +84,9 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
         browser.click("Topics").click("weather").click("Trace").clickUntilText("Search", "Stage", "Subscription");
 
         browser.click("Delete topic…")
+                .awaitText("Delete its 1 subscription first.")
                 .click("Delete")
-                .awaitText("topicName=weather")
+                .awaitCondition("!!document.querySelector('dialog .bad')")
                 .click("Cancel");
         browser.click("Subscribers").click("europe", "Delete…").click("Delete").awaitText("No subscriptions.");
         browser.click("Delete topic…").click("Delete").awaitText("Deleted weather.");
@@ -98,9 +100,9 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
                 .awaitCondition("document.forms[0].msgRetentionSeconds.value === '4 days'");
         for (var invalid : List.of("1,5 days", "500 ms", "4 KiB", "0.5", "-1", "days")) {
             browser.fill("msgRetentionSeconds", invalid).click("Preview…");
-            browser.awaitText("Retention: \"" + invalid + "\" is not valid.");
+            browser.awaitErrorAt("msgRetentionSeconds", "\"" + invalid + "\" is not valid.");
         }
-        browser.fill("msgRetentionSeconds", "96h").click("Preview…").awaitText("There are no changes to preview.");
+        browser.fill("msgRetentionSeconds", "96h").click("Preview…").awaitText("You have not changed anything.");
 
         browser.fill("msgRetentionSeconds", "1.1 hours").fill("maxMsgHeapNum", "2,000,000");
         browser.fill("maxMsgSize", "no limit")

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { count, nameText, time } from "../format.js";
+import { html } from "../lib/preact.js";
+import { Facts } from "../parts/blocks.js";
+import { Field, Form } from "../parts/form.js";
+import { Moment } from "../parts/quantities.js";
+import { refresh } from "../query.js";
+import { refine } from "../route.js";
+import { SearchProgress, useSearch } from "./search.js";
+
+/**
+ * @typedef {{ queueName: string, msgId?: string[], state?: string, text?: string, selector?: string,
+ *   sourceQueue?: string, reason?: string, fromMillis?: string, untilMillis?: string }} Selection
+ */
+
+const STATES = ["all", "visible", "leased", "backing-off", "delayed"];
+const LABELS = {
+  text: "Text in the body",
+  msgId: "IDs",
+  state: "State",
+  selector: "Selector",
+  sourceQueue: "Source queue",
+  reason: "Reason",
+  fromMillis: "From",
+  untilMillis: "Until",
+};
+
+/**
+ * Returns the selection that a URL names.
+ * @param {string} queueName
+ * @param {Texts} parameters
+ * @returns {Selection}
+ */
+export function selectionOf(queueName, parameters) {
+  const given = Object.entries(parameters).filter(([name, value]) => Object.hasOwn(LABELS, name) && value);
+  return { state: "all", ...Object.fromEntries(given), queueName, msgId: parameters.msgId?.match(/[^\s,]+/g) ?? [] };
+}
+
+/**
+ * Writes a selection to the URL.
+ * @param {{ selection: Selection }} props
+ */
+export function SelectionForm({ selection }) {
+  /** @param {Texts} values */
+  const search = (values) => {
+    refine({ ...values, cursor: "" });
+    refresh();
+  };
+  /** @type {(name: "text" | "selector" | "sourceQueue" | "reason", attributes?: object) => View} */
+  const field = (name, attributes) =>
+    html`<${Field} label=${LABELS[name]} name=${name} initial=${selection[name] ?? ""} ...${attributes} />`;
+  return html`
+    <${Form} look="filters" submit="Search" onSubmit=${search}>
+      ${field("text", { type: "search" })}
+      <${Field} label=${LABELS.msgId} name="msgId" initial=${selection.msgId?.join(", ")} />
+      ${field("selector", { placeholder: "region = 'eu'" })}
+      <${Field} label=${LABELS.state} name="state" as="select" initial=${selection.state}>
+        ${[...new Set([...STATES, selection.state])].map((state) => html`<option value=${state}>${state}</option>`)}
+      <//>
+      ${field("sourceQueue")}
+      ${field("reason")}
+      <${Moment} label=${LABELS.fromMillis} name="fromMillis" millis=${selection.fromMillis} />
+      <${Moment} label=${LABELS.untilMillis} name="untilMillis" millis=${selection.untilMillis} />
+    <//>`;
+}
+
+/**
+ * Names the queue and every condition of a selection, and counts its messages.
+ * @param {{ selection: Selection }} props
+ */
+export function SelectionSummary({ selection }) {
+  const search = useSearch({ ...selection, limit: 0 });
+  const { queueName, msgId, state, text, selector, sourceQueue, reason, fromMillis, untilMillis } = selection;
+  const facts = {
+    Queue: nameText(queueName),
+    [LABELS.msgId]: msgId?.join(", ") || undefined,
+    [LABELS.text]: text,
+    [LABELS.selector]: selector,
+    [LABELS.sourceQueue]: sourceQueue,
+    [LABELS.reason]: reason,
+    [LABELS.fromMillis]: fromMillis && time(Number(fromMillis)),
+    [LABELS.untilMillis]: untilMillis && time(Number(untilMillis)),
+    [LABELS.state]: state === "all" ? "all, including leased and delayed" : state,
+    Selected: html`<b>${!search.isComplete && "at least "}${count(search.matches, "message")}</b>`,
+  };
+  return html`<${Facts} of=${facts} /><${SearchProgress} search=${search} />`;
+}

@@ -1,0 +1,320 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import io.quorummq.rest.action.NativeRequests;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.console.ConsoleClient;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.testing.LongGroup;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
+
+/** Tests that the console acts on the right thing and reports the right outcome when something is not as expected. */
+@Tag("timing")
+@LongGroup.Packages
+final class ConsoleMistakesIT extends ShardedConsoleFixture {
+    @Test
+    void linkAndDialogNameTheTenant() {
+        createQueue("shared", "of acme");
+        call("DeclareQueue", "queueName", "shared", "tenant", "default");
+        call("DeclareQueue", "queueName", "shared", "tenant", "globex");
+        call("PutMessage", "queueName", "shared", "msgBody", "of default", "tenant", "default");
+        var link = showQueue("shared").click("Messages").awaitText("of acme").url();
+
+        browser.openInNewTab(link)
+                .awaitText("of acme")
+                .click("Purge…")
+                .awaitText("Purge shared Tenant acme", "Messages 1,");
+        browser.click("Purge").awaitText("Purged 1 message.");
+
+        awaitBodies("shared");
+        assertThat(call("BrowseMessages", "queueName", "shared", "tenant", "default")
+                        .objects("msgList"))
+                .hasSize(1);
+        browser.chooseTenant("globex").awaitText("New queue…").awaitNoText("Purge…");
+    }
+
+    @Test
+    void formReportsAnotherOperatorsChangeAndDoesNotUndoIt() {
+        createQueue("edited");
+        createQueue("first-dead");
+        createQueue("second-dead");
+        call("SetQueueAttributes", "queueName", "edited", "deadLetterPolicy", policy("first-dead", 3));
+        showQueue("edited")
+                .click("Attributes")
+                .fill("maxReceiveCount", "5")
+                .click("Preview…")
+                .awaitText("3 → 5");
+        call("SetQueueAttributes", "queueName", "edited", "deadLetterPolicy", policy("second-dead", 4));
+
+        browser.click("Save").awaitText("Nothing was saved", "Someone else has changed this to: 4");
+        browser.click("Preview…")
+                .awaitText("4 → 5", "moves to second-dead")
+                .click("Save")
+                .awaitText("Saved the attributes.");
+
+        var saved = call("GetQueueAttributes", "queueName", "edited", NativeRequests.MARK, "1");
+assertThat(saved.text("deadLetterTarget")).isEqualTo("second-dead");
+assertThat(saved.text("deadLetterPolicy")).contains("\"maxReceiveCount\":5");
+    }
+
+    @Test
+    void dialogsOfSubscriptionsTenantsAndUsersReportConflicts() throws Exception {
+        createQueue("inbox");
+        call("CreateTopic", "topicName", "rumors");
+        call("Subscribe", "topicName", "rumors", "subscriptionName", "all", "protocol", "queue", "endpoint", "inbox");
+        addUser("clerk", "--tenant acme --send inbox");
+
+        show("Topics").click("rumors").click("Change…").awaitNoText("Loading…").fill("filterTag", "mine");
+        call("SetSubscriptionAttributes", "topicName", "rumors", "subscriptionName", "all", "filterTag.1", "theirs");
+        browser.click("Save")
+                .awaitText("Nothing was saved", "changed this to: theirs")
+                .click("Cancel");
+
+        browser.click("Tenants").click("globex", "Limits…").fill("maxTopics", "7");
+        call("SetTenantAttributes", "tenant", "default", "tenantName", "globex", "maxQueues", "90");
+        browser.click("Save")
+                .awaitText("Nothing was saved")
+                .awaitCondition("document.forms[0].maxQueues.value === '90'");
+        browser.click("Save").awaitText("of 90 0 of 7");
+
+        browser.click("Users").click("clerk").click("Roles…").fill("consume", "inbox");
+        run("credential set clerk --send rumors");
+        browser.click("Save")
+                .awaitText("Nothing was saved")
+                .awaitCondition("document.forms[0].send.value === 'rumors'");
+        browser.click("Save")
+                .awaitText("quorummq-consume:inbox", "quorummq-send:rumors")
+                .awaitNoText("send:inbox");
+    }
+
+    @Test
+    void nameWithASpaceIsNotSplitIntoGrants() throws Exception {
+        show("Users")
+                .click("New user…")
+                .fill("user", "payer")
+                .fill("send", "eu pay")
+                .click("Add");
+
+        browser.awaitErrorAt("send", "\"eu pay\" has a space");
+        browser.fill("send", "orders-*").click("Add").awaitErrorAt("send", "");
+        assertThat(run("credential list")).doesNotContain("payer");
+    }
+
+    @Test
+    void deletionListsWhatGoesWithTheQueue() {
+        createQueue("subscriber", "one", "two");
+        call("CreateTopic", "topicName", "offers");
+        call(
+                "Subscribe",
+                "topicName",
+                "offers",
+                "subscriptionName",
+                "daily",
+                "protocol",
+                "queue",
+                "endpoint",
+                "subscriber");
+
+        showQueue("subscriber").click("Delete…").awaitText("daily to the topic offers", "Tenant acme", "Messages 2,");
+    }
+
+    @Test
+    void topicAndQueueWithATrailingSpaceAreDeleted() {
+        call("CreateTopic", "topicName", "spaced");
+        createQueue("padded");
+
+        show("Topics").click("New topic…").fill("name", "spaced ").click("Create");
+        browser.click("Delete topic…").click("Delete").awaitText("Deleted \"spaced");
+        browser.click("Queues").click("New queue…").fill("name", "padded ").click("Create");
+        browser.click("Delete…").click("Delete").awaitText("Deleted \"padded");
+
+        assertThat(call("DescribeTopics", "searchWord", "spaced").objects("topicList"))
+                .map(topic -> (Object) topic.get("topicName"))
+                .containsExactly("spaced");
+        assertThat(call("DescribeQueues", "searchWord", "padded").objects("queueList"))
+                .map(queue -> (Object) queue.get("queueName"))
+                .containsExactly("padded");
+    }
+
+    @Test
+    void runningPurgeOffersNoCancelAndEndsVisibly() {
+        createQueue("purged", "one");
+
+        showQueue("purged")
+                .holdResponse("PurgeQueue")
+                .click("Purge…")
+                .click("Purge")
+                .awaitNoText("Cancel");
+        browser.click("Close").click("Overview").awaitText("Purge purged: running.", "The queue still has 0 messages.");
+        browser.releaseResponse().awaitText("Purge purged: done.", "Purged 1 message.");
+    }
+
+    @Test
+    void failureAfterTheDialogHasClosedStays() {
+        createQueue("small");
+        call("SetQueueAttributes", "queueName", "small", "maxMsgSize", "1024");
+
+        showQueue("small")
+                .holdResponse("PutMessage")
+                .click("Send…")
+                .fill("msgBody", "x".repeat(1025))
+                .click("Send");
+        browser.press(Keys.ESCAPE).releaseResponse().awaitText("Send to small: failed.");
+
+        browser.click("Topics")
+                .awaitText("New topic…", "Send to small: failed.")
+                .click("Dismiss")
+                .awaitNoText("failed");
+    }
+
+    @Test
+    void lostResponseHasAnUnknownOutcome() {
+        createQueue("uncertain", "one");
+
+        showQueue("uncertain").click("Messages").awaitText("one").holdResponse("PurgeQueue");
+        browser.click("Purge…").click("Purge").loseResponse().awaitText("The outcome is unknown.");
+
+        browser.click("Close").awaitText("Purge uncertain: unknown.", "No message matches.");
+    }
+
+    @Test
+    void rejectedRedriveIsAFailure() throws Exception {
+        createDeadLetters("gone", "one", "two");
+        call("DeleteQueue", "queueName", "gone");
+
+        show("Dead letters").click("gone-dead", "Redrive…").click("Redrive");
+
+        browser.awaitText("source queue failed", "Redrive from gone-dead: failed.", "Skipped 2 messages.")
+                .awaitCondition("!document.querySelector('.good')");
+        awaitBodies("gone-dead", "one", "two");
+    }
+
+    @Test
+    void missingTopicIsNotFound() {
+        show("Topics").openInNewTab(origin() + "/console/#/topic?tenant=acme&name=absent");
+
+        browser.awaitText("Not found", "acme has no topic absent").awaitNoText("Publish…");
+    }
+
+    @Test
+    void rewindSaysWhatTheConsumersGet() {
+        createQueue("rewound");
+        call("SetQueueAttributes", "queueName", "rewound", "rewindSeconds", "3600");
+        call("SendMessage", "queueName", "rewound", "msgBody", "one");
+        var handle = call("ReceiveMessage", "queueName", "rewound", "pollingWaitSeconds", "20")
+                .text("receiptHandle");
+        call("DeleteMessage", "queueName", "rewound", "receiptHandle", handle);
+
+        showQueue("rewound").click("Rewind…").click("Preview").awaitText("The queue will deliver 1 message again.");
+    }
+
+    @Test
+    void keyIsRotatedWithAndWithoutOverlap() throws Exception {
+        addUser("rotated", "--tenant acme --consume billing.#");
+        var client = ConsoleClient.of(origin().replace("http://", ""));
+        var first = client.loggedIn(new Credential("rotated", KEY));
+
+        show("Users")
+                .click("rotated")
+                .awaitText("billing.# consume browse")
+                .click("Rotate key…")
+                .click("Rotate");
+        var second = client.loggedIn(new Credential("rotated", shownKey()));
+        assertThat(first.status("DescribeSession")).isEqualTo(200);
+
+        browser.awaitText("2 valid keys")
+                .click("Remove older key…")
+                .click("Remove key")
+                .awaitText("1 valid key");
+        await().atMost(TestCluster.PATIENCE).until(() -> first.status("DescribeSession") == 401);
+        assertThat(second.status("DescribeSession")).isEqualTo(200);
+
+        browser.click("Rotate key…").choose("ends now").click("Rotate");
+        client.loggedIn(new Credential("rotated", shownKey()));
+        await().atMost(TestCluster.PATIENCE).until(() -> second.status("DescribeSession") == 401);
+    }
+
+    private static String shownKey() {
+        var key = browser.awaitText("Copy the key").text().replaceFirst(".* Key (\\S+).*", "$1");
+        browser.click("Close");
+        return key;
+    }
+
+    @Test
+    void errorsAppearAtTheirFieldsInItsUnits() {
+        createQueue("measured");
+
+        showQueue("measured")
+                .click("Attributes")
+                .fill("visibilityTimeout", "5m")
+                .click("Preview…");
+        browser.awaitText("30 seconds → 5 minutes").click("Cancel");
+        browser.fill("visibilityTimeout", "13h").click("Preview…");
+        browser.awaitErrorAt("visibilityTimeout", "Enter 1 second to 12 hours.").fill("visibilityTimeout", "30");
+        browser.fill("maxMsgSize", "2MB").click("Preview…").awaitErrorAt("maxMsgSize", "Enter 1 KiB to 1 MiB.");
+        browser.fill("maxMsgSize", "64KB")
+                .fill("deadLetterQueue", "absent")
+                .click("Preview…")
+                .awaitErrorAt("deadLetterQueue", "");
+
+        browser.click("Users")
+                .click("New user…")
+                .fill("user", "operator")
+                .fill("send", "orders")
+                .click("Add");
+        assertThat(browser.awaitErrorAt("user", "").text()).doesNotContain("/");
+    }
+
+    @Test
+    void overviewLeadsToBacklogsAndToTheProblemsOfEveryTenant() {
+        createQueue("largest");
+        for (var i = 0; i < 9; i++) {
+            call("SendMessage", "queueName", "largest", "msgBody", "one");
+        }
+        call("DeclareQueue", "queueName", "halted", "tenant", "globex");
+        call("PauseQueue", "queueName", "halted", "tenant", "globex");
+
+        show("Overview")
+                .awaitText(
+                        "Largest backlogs Queue Messages Oldest Consumers largest 9",
+                        "Tenant globex halted is paused.");
+        browser.click("halted")
+                .awaitText("This queue is paused")
+                .awaitCondition("location.hash.includes('tenant=globex')");
+    }
+
+    @Test
+    void senderSeesOnlyItsOwnActionsAndFigures() throws Exception {
+        createQueue("mailbox", "mine");
+        createQueue("secret", "one", "two");
+        addUser("sender", "--tenant acme --send mailbox");
+
+        logIn("sender", KEY).awaitText("1 queue", "Messages 1 ").awaitNoText("secret");
+        browser.click("Queues").awaitNoText("New queue…").click("mailbox").awaitText("Send…");
+        browser.awaitNoText("Purge…", "Delete…", "Pause…", "Tail", "Trace");
+        browser.click("Attributes").awaitText("Visibility timeout 30 seconds").awaitNoText("Preview…");
+        browser.click("Tenants").awaitText("Name acme").awaitNoText("Messages", "Limits…");
+
+        browser.openInNewTab(origin() + "/console/#/queue?tenant=globex&name=mailbox")
+                .awaitText("ermission")
+                .awaitNoText("Send…");
+    }
+
+    @Test
+    void discardShowsItsSelectorAndCount() {
+        createDeadLetters("sorted", "one", "two", "three");
+
+        show("Dead letters")
+                .click("sorted-dead", "Browse 3")
+                .fill("selector", "note IS NULL")
+                .press(Keys.ENTER);
+        browser.awaitCondition("location.hash.includes('selector')").click("Discard…");
+        browser.awaitText("Selector note IS NULL", "Reason received once", "Selected 3 messages", "Tenant acme");
+        browser.click("Discard").awaitText("Discarded 3 messages.", "No message matches.");
+        browser.click("Balance").awaitText("purged or discarded on request purged 3");
+    }
+}

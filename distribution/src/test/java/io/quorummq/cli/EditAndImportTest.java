@@ -384,6 +384,44 @@ final class EditAndImportTest {
                 .containsExactly("corrected", "paid", "shipped");
     }
 
+    @Test
+    void largeEditedMessageStaysTheFirstOfItsGroupWhileLeasedOverARestart() throws Exception {
+        shell.out("queue create regrouped orderedGroups=1");
+        var first = shell.out("send --group=g regrouped created");
+        shell.out("send --group=g regrouped paid");
+        var body = "x".repeat(700_000);
+
+        shell.out("queue move regrouped regrouped --id=" + first + " --body=" + body);
+        shell.out("queue set regrouped visibilityTimeout=600");
+        var handle = receive("regrouped").text("receiptHandle");
+
+        node.restartAfter(Duration.ZERO);
+        shell.out("message release regrouped " + handle);
+
+        assertThat(Stream.generate(() -> shell.out("receive --wait=30 --delete regrouped")
+                                .length())
+                        .limit(2))
+                .containsExactly(body.length(), 4);
+    }
+
+    @Test
+    void purgeDeletesAnEditedMessageThatAConsumerHolds() throws Exception {
+        shell.out("queue create emptied");
+        var id = shell.out("send --group=g emptied created");
+        shell.out("queue move emptied emptied --body=corrected --id=" + id);
+        try (var jms = jms("core");
+                var transacted = jms.createContext(JMSContext.SESSION_TRANSACTED)) {
+            var consumer = transacted.createConsumer(jms.createQueue("emptied"));
+            assertThat(consumer.receiveBody(String.class, 30_000)).isEqualTo("corrected");
+
+            shell.out("queue purge emptied --yes");
+            transacted.rollback();
+            shell.out("send --group=g emptied later");
+
+            assertThat(consumer.receiveBody(String.class, 30_000)).isEqualTo("later");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"core", "amqp"})
     void importIntoAnotherTenantNamesItsQueues(String protocol) throws Exception {
@@ -392,7 +430,9 @@ final class EditAndImportTest {
         shell.out("tenant create of" + protocol);
         Stream.of(source + other, "archive" + other, source).forEach(queue -> shell.out("queue create " + queue));
         try (var jms = jms(protocol)) {
-            jms.createProducer().setJMSReplyTo(jms.createQueue("replies")).send(jms.createQueue(source), "question");
+            jms.createProducer()
+                    .setJMSReplyTo(jms.createQueue("temp-replies"))
+                    .send(jms.createQueue(source), "question");
         }
         shell.out("message dead-letter " + source + " " + receive(source).text("receiptHandle"));
         await().until(() -> !shell.rows("queue browse DLQ --source=" + source).isEmpty());
@@ -408,10 +448,10 @@ final class EditAndImportTest {
                         .object("headers")
                         .get("replyTo"))
                 .asString()
-                .endsWith("of" + protocol + ".replies");
+                .endsWith("of" + protocol + ".temp-replies");
         shell.out("queue export " + source + " " + back + other);
         shell.out("queue import " + source + " " + back);
-        assertThat(receive(source).text("replyTo")).isEqualTo("replies");
+        assertThat(receive(source).text("replyTo")).isEqualTo("temp-replies");
     }
 
     @Test

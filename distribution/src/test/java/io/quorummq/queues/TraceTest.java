@@ -90,7 +90,7 @@ final class TraceTest {
                         "",
                         "attempt 1",
                         "its lease ended",
-                        "to dead: received once; last failure: lease-expired (" + USER + " by CMQ)");
+                        "to dead: received 1 times; last failure: lease-expired (" + USER + " by CMQ)");
         assertThat(column(events, "client")).containsExactly(USER + " by CMQ", "", USER + " by CMQ", "", "");
         assertThat(awaitStages("queueName=dead msgId=" + id, "produced stored delivered deleted")
                         .get(0))

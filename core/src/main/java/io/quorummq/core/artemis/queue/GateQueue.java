@@ -309,12 +309,13 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
         }
         leases.reloaded(ref);
         groups.markInFlightIfLeased(ref);
-        if (belongsInFront(ref)) {
-            ref.setSequence(-ref.getMessageID());
-        }
         if (gate.hide(ref, due.loadedAsOf(ref))) {
             hidden.loaded(ref);
-            reloadSequence(ref);
+            if (belongsInFront(ref)) {
+                ref.setSequence(-ref.getMessageID());
+            } else {
+                reloadSequence(ref);
+            }
             if (!ref.isPaged()) {
                 incrementMesssagesAdded();
             }

@@ -295,7 +295,8 @@ final class QueuePurger {
     /** Returns whether the message was in the queue when the queue was cleared. */
     boolean isCleared(MessageReference ref) {
         var place = ref.getSequence(); // A message has no sequence number yet while it is being delivered directly.
-        return place <= lastClearedSequence && place > 0;
+        // A message that has entered at the front has a negative one.
+        return place < 0 ? ref.getMessageID() < watermark() : place > 0 && place <= lastClearedSequence;
     }
 
     /**

@@ -285,6 +285,9 @@ record MessageTransferService(
                 .setDuplicateDetection(false);
         try {
             var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
+            if (!FrontMark.isOn(stored) && FrontMark.isOn(message)) {
+                FrontMark.set(stored); // A message that has become a large one has a new ID.
+            }
             requireStored(MessageRouter.of(server).transfer(stored, Origin.MOVE, context, binding), target.getName());
         } catch (ActiveMQAddressFullException refused) {
             throw CmqError.TOO_MANY_MESSAGES.because("queueName", target.getName());

@@ -73,8 +73,7 @@ public final class DeadLetters {
         }
 
         public static Cause exhausted(MessageReference ref, Optional<DeliveryFailure> lastFailure) {
-            var count = ref.getDeliveryCount();
-            return new Cause(count == 1 ? "received once" : "received " + count + " times", lastFailure);
+            return new Cause("received " + ref.getDeliveryCount() + " times", lastFailure);
         }
     }
 

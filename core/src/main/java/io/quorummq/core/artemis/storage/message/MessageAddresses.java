@@ -21,7 +21,7 @@ public final class MessageAddresses {
                 ? message.getReplyTo()
                 : message.getObjectProperty(MessageUtil.REPLYTO_HEADER_NAME);
         var reply = REPLY_ADDRESS.matcher(Objects.toString(stored, ""));
-        if (stored != null && reply.matches() && !reply.group(2).startsWith("temp-")) {
+        if (stored != null && reply.matches() && !reply.group().matches("temp-(queue|topic)://.*")) {
             message.setReplyTo(SimpleString.of(reply.group(1) + names.apply(reply.group(2))));
         }
         var topic = SourceTopic.of(message);

@@ -76,6 +76,14 @@ export function time(millis) {
 }
 
 /**
+ * Words the reason of a dead letter. Its stored text cannot change, because scripts select by it.
+ * @param {string | undefined} reason
+ */
+export function reasonText(reason) {
+  return reason === "received 1 times" ? "received once" : reason;
+}
+
+/**
  * Quotes a name whose spaces would otherwise be invisible.
  * @param {string} name
  */

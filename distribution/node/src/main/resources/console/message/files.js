@@ -110,7 +110,7 @@ async function firstLines(file) {
  * @returns {Promise<Outcome>}
  */
 async function importLines({ call, detach, progress }, target, file) {
-  let [position, imported, skipped, cursor, isStopped] = [0, 0, 0, "", false];
+  let [position, imported, skipped, unsure, cursor, isStopped] = [0, 0, 0, 0, "", false];
   const again = "Import the file again to continue: no line is stored twice.";
   try {
     while (position < file.size && !isStopped) {
@@ -118,8 +118,20 @@ async function importLines({ call, detach, progress }, target, file) {
       position += octets.length;
       const lines = octets.toBase64({ alphabet: "base64url", omitPadding: true });
       const more = Number(position < file.size);
-      const reply = await patiently(() => call("ImportMessages", { ...target, lines, cursor, more }));
-      [imported, skipped, cursor] = [imported + reply.imported, skipped + reply.skippedLines, reply.nextCursor];
+      let isRepeated = false;
+      const reply = await patiently(() =>
+        call("ImportMessages", { ...target, lines, cursor, more }).catch((error) => {
+          isRepeated ||= errorOf(error).isUnknown;
+          throw error;
+        }),
+      );
+      // The lines that a repeated request skips may have been stored by its first attempt.
+      unsure += isRepeated ? reply.skippedLines : 0;
+      [imported, skipped, cursor] = [
+        imported + reply.imported,
+        skipped + (isRepeated ? 0 : reply.skippedLines),
+        reply.nextCursor,
+      ];
       detach();
       progress(`Imported ${count(imported, "message")} from ${bytes(position)} of ${bytes(file.size)}.`, () => {
         isStopped = true;
@@ -134,7 +146,8 @@ async function importLines({ call, detach, progress }, target, file) {
     };
   }
   const earlier = ` Skipped ${count(skipped, "line")} of an earlier import. To store them again, give a new import ID.`;
-  const text = `Imported ${count(imported, "message")}.${skipped > 0 ? earlier : ""}`;
+  const repeated = unsure > 0 ? ` After a lost response, ${count(unsure, "more line")} turned out to be stored.` : "";
+  const text = `Imported ${count(imported, "message")}.${repeated}${skipped > 0 ? earlier : ""}`;
   if (position < file.size) {
     return { state: "partly done", text: `${text} It was stopped. ${again}` };
   }

@@ -5,6 +5,7 @@ import { html, useRef, useState } from "../lib/preact.js";
 import { Field } from "../parts/form.js";
 
 const BASE64 = /^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
+const SHOWN_LENGTH_MAX = 500;
 const DECIMAL = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
 
 /** @typedef {{ expected?: string, accepts: (text: string) => boolean, json: (text: string) => string }} Type */
@@ -92,7 +93,9 @@ export function PropertyRows({ initial = [] }) {
     add.current.focus();
   };
   return html`
-    ${ids.map((id) => html`<${Row} key=${id} id=${id} initial=${initial[id - 1]} onRemove=${() => remove(id)} />`)}
+    <div class="stack">
+      ${ids.map((id) => html`<${Row} key=${id} id=${id} initial=${initial[id - 1]} onRemove=${() => remove(id)} />`)}
+    </div>
     <div class="row">
       <button type="button" ref=${add} onClick=${() => setIds([...ids, Math.max(initial.length, ...ids) + 1])}>
         Add property
@@ -120,6 +123,12 @@ export function propertyParameters({ values, edits }, initial = []) {
     }
     names.add(name);
     if (keys.some((part) => part in edits)) {
+      const shown = initial[Number(key.split(".")[1]) - 1]?.text ?? "";
+      if (shown.length > SHOWN_LENGTH_MAX && shown.endsWith("…") && text.endsWith("…")) {
+        throw new CallError("Only the start of this value is shown. Enter all of it, or undo your change.", {
+          parameter: keys[2],
+        });
+      }
       if (!TYPES[type].accepts(text)) {
         throw new CallError(`Enter ${TYPES[type].expected}.`, { parameter: keys[2] });
       }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { count, nameText, time } from "../format.js";
+import { count, nameText, reasonText, time } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Facts } from "../parts/blocks.js";
 import { Field, Form } from "../parts/form.js";
@@ -78,7 +78,7 @@ export function SelectionSummary({ selection }) {
     [LABELS.text]: text,
     [LABELS.selector]: selector,
     [LABELS.sourceQueue]: sourceQueue,
-    [LABELS.reason]: reason,
+    [LABELS.reason]: reasonText(reason),
     [LABELS.fromMillis]: fromMillis && time(Number(fromMillis)),
     [LABELS.untilMillis]: untilMillis && time(Number(untilMillis)),
     [LABELS.state]: state === "all" ? "all, including leased and delayed" : state,

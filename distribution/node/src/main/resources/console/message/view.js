@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { may } from "../api.js";
-import { bytes, NONE, nameText, time } from "../format.js";
+import { bytes, NONE, nameText, reasonText, time } from "../format.js";
 import { html, useEffect, useRef } from "../lib/preact.js";
-import { answered, badge, Facts, opener } from "../parts/blocks.js";
+import { badge, Facts, opener } from "../parts/blocks.js";
 import { Dialog } from "../parts/dialog.js";
 import { figures, table } from "../parts/table.js";
-import { useQuery } from "../query.js";
 import { refine } from "../route.js";
 import { Body } from "./body.js";
 import { delayButtons } from "./delays.js";
 import { askToEdit } from "./edit.js";
 import { moveButtons } from "./moves.js";
+import { SearchProgress, useSearch } from "./search.js";
 
 const BODY_LENGTH_MAX = 65_536;
+const COPIES_MAX = 20;
 
 /** The members that have the same form for every protocol. They replace stored headers of the same name. */
 const FIELDS = [
@@ -31,7 +32,7 @@ const FIELDS = [
 /** @type {Column<DeadLetterEvent>[]} */
 const HISTORY = [
   { title: "Source queue", cell: (row) => row.queueName, look: "name" },
-  { title: "Reason", cell: (row) => row.reason, look: "text" },
+  { title: "Reason", cell: (row) => reasonText(row.reason), look: "text" },
   { title: "Time", cell: (row) => time(row.timeMillis) },
   figures("Receive count", (row) => row.attempts),
 ];
@@ -113,22 +114,17 @@ function buttons(queue, message) {
  */
 export function MessageDialog({ queue, msgId }) {
   const { queueName } = queue;
-  const parameters = { queueName, msgId: [msgId], bodyLength: BODY_LENGTH_MAX };
-  const query = useQuery("BrowseMessages", parameters, { live: false });
   // The ID also selects the copies that have it as their origin ID.
-  const message = query.data?.msgList.find((one) => one.msgId === msgId);
+  const search = useSearch({ queueName, msgId: [msgId], limit: COPIES_MAX, bodyLength: BODY_LENGTH_MAX });
+  const shown = /** @type {{ current?: Message }} */ (useRef());
+  const found = search.messages.find((one) => one.msgId === msgId);
   const close = () => refine({ message: "" });
-  const wasFound = useRef(false);
-  useEffect(() => {
-    if (wasFound.current && query.data && !message) {
-      close();
-    }
-    wasFound.current ||= Boolean(message);
-  }, [query.data]);
-  const body = answered(query, () =>
-    message
-      ? html`<${MessageDetails} message=${message} queueName=${queueName} />${may(queue, "consume") && buttons(queue, message)}`
-      : html`<p class="notice warn">The queue has no message with this ID. It may have been consumed, moved or deleted.</p>`,
-  );
+  useEffect(() => search.isComplete && !found && shown.current && close(), [search.isComplete]);
+  shown.current = found ?? shown.current;
+  const message = shown.current;
+  const missing = html`<p class="notice warn">The queue has no message with this ID. It may have been consumed, moved or deleted.</p>`;
+  const body = message
+    ? html`${may(queue, "consume") && buttons(queue, message)}<${MessageDetails} message=${message} queueName=${queueName} />`
+    : html`<${SearchProgress} search=${search} />${search.isComplete && missing}`;
   return html`<${Dialog} title="Message ${msgId} of ${nameText(queueName)}" wide body=${body} onClosed=${close} />`;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { errorOf, may } from "../api.js";
-import { age, bytes, count, duration, number } from "../format.js";
+import { age, bytes, count, duration, number, reasonText } from "../format.js";
 import { html } from "../lib/preact.js";
 import { queueLink } from "../parts/blocks.js";
 import { useOutboxes } from "../parts/outboxes.js";
@@ -132,7 +132,7 @@ function deadLetters({ groupList, msgCount, counting }, tenant) {
   /** @param {DeadLetterGroup} group */
   const line = (group) => html`
     ${atLeast}<a href=${may(group, "browse") ? lettersOf(group, { tenant }) : all}>${count(group.count, "dead letter")}</a>
-    ${group.sourceQueue && ` from ${group.sourceQueue}`}${group.reason && `: ${group.reason}`}.`;
+    ${group.sourceQueue && ` from ${group.sourceQueue}`}${group.reason && `: ${reasonText(group.reason)}`}.`;
   return [...named.map(line), rest > 0 && html`${atLeast}<a href=${all}>${count(rest, "more dead letter")}</a>.`];
 }
 

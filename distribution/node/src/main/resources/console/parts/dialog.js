@@ -8,9 +8,12 @@ import { act } from "./outcomes.js";
 /**
  * Opens a dialog, replacing any open one.
  * @param {DialogSpec} dialog
+ * @param {string} [origin] The screen of a preview. Elsewhere, its confirmation could act in another tenant.
  */
-export function openDialog(dialog) {
-  dispatchEvent(new CustomEvent("dialog", { detail: dialog }));
+export function openDialog(dialog, origin = location.hash) {
+  if (origin === location.hash) {
+    dispatchEvent(new CustomEvent("dialog", { detail: dialog }));
+  }
 }
 
 /** @param {DialogSpec & { onClosed: () => void }} props */

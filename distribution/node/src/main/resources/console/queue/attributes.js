@@ -101,6 +101,7 @@ function factsOf(names, ...versions) {
  */
 async function preview(queueName, before, after, edits) {
   requireEdits(edits);
+  const origin = location.hash;
   const edited = Object.keys(edits);
   const changes = {
     ...settingsOf(Object.fromEntries(Object.entries(edits).filter(([name]) => !POLICY.includes(name)))),
@@ -114,25 +115,28 @@ async function preview(queueName, before, after, edits) {
   });
   const loss = html`<p class="notice bad">At least ${count(tooOldMsgNum, "message")} will exceed the new age limit and be removed from the queue immediately.</p>`;
   const retries = edited.some((name) => name in RETRIES || POLICY.includes(name)) && effectiveRetryPolicy;
-  openDialog({
-    title: `Change ${nameText(queueName)}`,
-    submit: "Save",
-    danger: tooOldMsgNum > 0,
-    body: html`
+  openDialog(
+    {
+      title: `Change ${nameText(queueName)}`,
+      submit: "Save",
+      danger: tooOldMsgNum > 0,
+      body: html`
       ${factsOf(edited, before, after)}
       ${tooOldMsgNum > 0 && loss}
       ${retries && html`<${RetrySchedule} policy=${retries} />`}`,
-    perform: async ({ call, detach }) => {
-      await call("SetQueueAttributes", changes).catch((error) => {
-        // The preview is out of date, and the form behind it shows why.
-        if (errorOf(error).isConflict) {
-          detach();
-        }
-        throw error;
-      });
-      return "Saved the attributes.";
+      perform: async ({ call, detach }) => {
+        await call("SetQueueAttributes", changes).catch((error) => {
+          // The preview is out of date, and the form behind it shows why.
+          if (errorOf(error).isConflict) {
+            detach();
+          }
+          throw error;
+        });
+        return "Saved the attributes.";
+      },
     },
-  });
+    origin,
+  );
 }
 
 /** @param {{ queue: QueueRow }} props */

@@ -119,16 +119,20 @@ function askToResume({ queueName, visible }) {
  * @param {number} millis
  */
 async function previewRewind(call, queueName, millis) {
+  const origin = location.hash;
   const rewind = { queueName, startConsumeTime: Math.floor(millis / 1000) };
   const { msgCount, consumers } = await call("RewindQueue", { ...rewind, dryRun: 1 });
   const receivers =
     consumers > 0 ? `Delivery to its ${count(consumers, "consumer")} begins at once.` : "It has no consumers now.";
-  openDialog({
-    title: `Rewind ${nameText(queueName)} to ${time(millis)}`,
-    submit: "Rewind",
-    body: html`<p>The queue will deliver ${count(msgCount, "message")} again. ${receivers}</p>`,
-    perform: ({ call }) => call("RewindQueue", rewind).then(() => "Rewound the queue."),
-  });
+  openDialog(
+    {
+      title: `Rewind ${nameText(queueName)} to ${time(millis)}`,
+      submit: "Rewind",
+      body: html`<p>The queue will deliver ${count(msgCount, "message")} again. ${receivers}</p>`,
+      perform: ({ call }) => call("RewindQueue", rewind).then(() => "Rewound the queue."),
+    },
+    origin,
+  );
   return undefined;
 }
 

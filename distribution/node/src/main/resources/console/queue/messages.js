@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { bytes, count, time } from "../format.js";
+import { bytes, count, reasonText, time } from "../format.js";
 import { html, useState } from "../lib/preact.js";
 import { askToExport } from "../message/files.js";
 import { Moves, moveButtons } from "../message/moves.js";
@@ -30,7 +30,7 @@ function columnsOf(areDead) {
   /** @type {Column<Message>} */
   const origin = {
     title: "Source queue",
-    cell: (row) => row.sourceQueue && `${row.sourceQueue}: ${row.reason}`,
+    cell: (row) => row.sourceQueue && `${row.sourceQueue}: ${reasonText(row.reason)}`,
     look: "text",
   };
   return [
@@ -88,10 +88,10 @@ export function Messages({ queue, parameters }) {
   const { cursor, message } = parameters;
   const selection = selectionOf(queue.queueName, parameters);
   return html`
-    <${Moves} queueName=${queue.queueName} />
     <${Card}>
       <${SelectionForm} selection=${selection} />
       <${Results} key=${JSON.stringify(selection)} queue=${queue} selection=${selection} cursor=${cursor} />
     <//>
+    <${Moves} queueName=${queue.queueName} />
     ${message && html`<${MessageDialog} key=${message} queue=${queue} msgId=${message} />`}`;
 }

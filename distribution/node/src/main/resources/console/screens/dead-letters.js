@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { may } from "../api.js";
-import { number, time } from "../format.js";
+import { number, reasonText, time } from "../format.js";
 import { html } from "../lib/preact.js";
 import { Moves, moveButtons } from "../message/moves.js";
 import { badge, badges, Heading, queueLink } from "../parts/blocks.js";
@@ -34,7 +34,7 @@ function failuresOf({ failures = {} }) {
 /** @type {Column<DeadLetterGroup>[]} */
 const COLUMNS = [
   { title: "Source queue", cell: (group) => queueLink(group.sourceQueue), look: "name" },
-  { title: "Reason", cell: (group) => group.reason, look: "text" },
+  { title: "Reason", cell: (group) => reasonText(group.reason), look: "text" },
   { title: "Last failure", cell: failuresOf, look: "text" },
   {
     title: "Dead letters",
@@ -43,8 +43,7 @@ const COLUMNS = [
     look: "figure",
   },
   { title: "Dead-letter queue", cell: (group) => queueLink(group.queueName), look: "text" },
-  { title: "First", cell: (group) => time(group.firstMillis), look: "text" },
-  { title: "Last", cell: (group) => time(group.lastMillis), look: "text" },
+  { title: "First and last", cell: (group) => html`${time(group.firstMillis)}<br /> ${time(group.lastMillis)}` },
   actions(buttons),
 ];
 
@@ -56,6 +55,6 @@ export function DeadLetters() {
     <${Heading} title="Dead letters" about="Dead-lettered messages, grouped by source queue and reason.">
       ${isCounting && badge("incomplete: still counting", "warn")}
     <//>
-    <${Moves} />
-    ${list(query, ({ groupList }) => table(COLUMNS, groupList, { keyOf: (group) => lettersOf(group), empty }))}`;
+    ${list(query, ({ groupList }) => table(COLUMNS, groupList, { keyOf: (group) => lettersOf(group), empty }))}
+    <${Moves} />`;
 }

@@ -13,6 +13,7 @@ function showKey({ user, key }) {
   const facts = { User: html`<code>${user}</code>`, Key: html`<code>${key}</code>` };
   openDialog({
     title: "Copy the key now",
+    isGlobal: true,
     body: html`<p>The console will not show it again.</p><${Facts} of=${facts} />`,
   });
 }
@@ -108,10 +109,10 @@ function askToRotate({ user, keys }, isOwn) {
     body: html`
       <${Field} label="The present key" name="overlap" as="select"
         hint="A key that ends also ends the connections and sessions that use it.">
-        <option value="1">stays valid until you remove it</option>
+        ${keys === 1 && html`<option value="1">stays valid until you remove it</option>`}
         ${!isOwn && html`<option value="0">ends now</option>`}
       <//>
-      ${keys > 1 && html`<p class="notice warn">The user still has an older key, which ends now in either case.</p>`}
+      ${keys > 1 && html`<p class="notice warn">Both keys end now. For another overlap, remove the older key first.</p>`}
       <${Dependents} user=${user} />`,
     perform: async ({ call, values: { overlap } }) => {
       showKey(await call("RotateKey", { user, overlap }));
@@ -158,7 +159,7 @@ export function userButtons(user, { isOwn, isSharded }) {
   return [
     opener("Roles", () => askForRoles(user)),
     (isSharded || user.near) && opener("Near", () => askForNear(user)),
-    opener("Rotate key", () => askToRotate(user, isOwn)),
+    !(isOwn && user.keys > 1) && opener("Rotate key", () => askToRotate(user, isOwn)),
     user.keys > 1 && opener("Remove older key", () => askToRemoveKey(user), "danger"),
     !isOwn && opener("Remove", () => askToRemove(user), "danger"),
   ];

@@ -36,9 +36,7 @@ public final class Browser implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("quorummq.browser.seconds", 120));
     private static final Path SCREENSHOTS = Path.of(System.getProperty("quorummq.screenshots", "target/screenshots"));
     private static final String ACTIVE_ROOT =
-            "([...document.querySelectorAll('dialog[open]')].findLast(one => one.contains(document.activeElement))"
-                    + " ?? document.querySelector('dialog[open]') ?? document.body)";
-
+            "([...document.querySelectorAll('dialog[open]')].at(-1) ?? document.body)";
     private static final String FITS =
             "[document.documentElement, ...document.querySelectorAll('dialog[open]')].every(one => one.scrollWidth <= one.clientWidth)";
 

@@ -108,7 +108,7 @@ final class ConsoleIT {
         browser.awaitCondition("document.querySelector('progress').parentElement.innerText.includes('free of')");
         browser.awaitText("no scheduled backup is known")
                 .awaitCondition("/Version\\s+\\d/.test(document.body.innerText)");
-        watchCharts().screenshot("overview");
+        watchCharts().resize(1280, 1130).screenshot("overview").resize(1280, 800);
         browser.click("Queues")
                 .awaitText("com.acme.shipping", "Messages Size Leased")
                 .awaitCondition("/reminders\\s+12\\s+[\\d.]+ KiB\\s+0\\s+12/.test(document.body.innerText)")
@@ -279,7 +279,7 @@ final class ConsoleIT {
                 .screenshot("trace");
 
         browser.click("Balance").awaitText("entered since then");
-        browser.click("Attributes").awaitText("Retention").screenshot("attributes");
+        browser.click("Attributes").awaitText("Retention").resize(1280, 1130).screenshot("attributes");
         browser.fill("visibilityTimeout", "99999").click("Preview…").awaitText("Enter 1 second to 12 hours.");
         browser.fill("visibilityTimeout", "45")
                 .fill("deadLetterQueue", "reminders")
@@ -361,6 +361,7 @@ final class ConsoleIT {
         browser.clickFirst(":4701,", "input")
                 .clickFirst(":4702,", "input")
                 .awaitText("2 selected messages")
+                .resize(1280, 900)
                 .screenshot("messages");
         browser.click("Move…")
                 .fill("targetQueue", "parked")
@@ -383,7 +384,11 @@ final class ConsoleIT {
                 .click("Browse 21", "Redrive…")
                 .fill("rate", "1")
                 .click("Redrive");
-        browser.awaitText("running").screenshot("dead-letters").click("Stop").awaitText("stopped");
+        browser.awaitText("source queue running")
+                .awaitNoText("Dismiss")
+                .screenshot("dead-letters")
+                .click("Stop")
+                .awaitText("stopped");
         browser.click("com.acme.payments", "Redrive…").click("Redrive");
         awaitBodies("com.acme.payments", bodies.subList(3, 24));
         assertThat(shop.bodies("com.acme.shipping")).isEmpty();
@@ -458,6 +463,7 @@ final class ConsoleIT {
                 .awaitText("reminders browse support")
                 .click("Users")
                 .awaitText("helpdesk support")
+                .awaitNoText("Dismiss")
                 .screenshot("users");
 
         logIn(follower(), helpdesk).click("Queues").awaitText("reminders").awaitNoText("orders", "Users");
@@ -472,7 +478,7 @@ final class ConsoleIT {
                 .contains(
                         "): credential-add-with-roles operator",
                         "(command line of n",
-                        "operator (console): credential-set helpdesk, roles [support]",
+                        "operator (console): credential-set-if helpdesk, roles [support]",
                         "operator (console): credential-remove helpdesk")
                 .doesNotContain(helpdesk.secretKey(), OPERATOR.secretKey());
     }

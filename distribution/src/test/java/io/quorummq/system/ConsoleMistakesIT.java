@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
-import io.quorummq.rest.action.NativeRequests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.console.ConsoleClient;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.testing.LongGroup;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,8 +57,8 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                 .awaitText("Saved the attributes.");
 
         var saved = call("GetQueueAttributes", "queueName", "edited", NativeRequests.MARK, "1");
-assertThat(saved.text("deadLetterTarget")).isEqualTo("second-dead");
-assertThat(saved.text("deadLetterPolicy")).contains("\"maxReceiveCount\":5");
+        assertThat(saved.text("deadLetterTarget")).isEqualTo("second-dead");
+        assertThat(saved.text("deadLetterPolicy")).contains("\"maxReceiveCount\":5");
     }
 
     @Test

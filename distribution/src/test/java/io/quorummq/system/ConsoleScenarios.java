@@ -79,7 +79,7 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
                 .isEqualTo(2048);
         browser.click("forecasts").awaitText("Messages 1");
         shop.cmq().receiveMessage("forecasts", Duration.ofSeconds(30)).join();
-        browser.awaitText("Since last ack – HTTP").click("Send…").fill("msgBody", "snow");
+        browser.awaitText("HTTP 127.0.0.1").click("Send…").fill("msgBody", "snow");
         browser.click("More options").fill("delaySeconds", "600").click("Send").awaitText("Delayed 1");
         browser.click("Topics").click("weather").click("Trace").clickUntilText("Search", "Stage", "Subscription");
 
@@ -158,7 +158,8 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
                                    "oldestMillis": 420000, "error": "it has no leader"}]}""");
 
         browser.awaitText("orders has a stuck consumer", "initech.reports have waited in an outbox for 7 min");
-        browser.awaitText("invoices has messages older than").awaitNoText("DLQ has messages older than");
+        browser.awaitText(
+                "five minutes. invoices has messages older than five minutes and no consumer. 7 dead letters");
         browser.click("outbox").awaitText("initech.reports Shard 0 Shard 1 15 7 min it has no leader");
         browser.amendResponses("DescribeCluster", """
                 {"placement": {"copies": 3, "running": [], "planned": [], "obstacles": [], "underReplicated": [],

@@ -51,7 +51,11 @@ final class ConsoleToolsIT extends ShardedConsoleFixture {
                 .click("Messages")
                 .clickFirst("4711", "button")
                 .awaitText("editedBy operator", "checked yes");
-        browser.click("Edit…").click("Remove").click("Save").awaitText("Replaced 1 message.");
+        browser.click("Edit…")
+                .click("Remove")
+                .awaitCondition("document.activeElement.innerText === 'Add property'")
+                .click("Save")
+                .awaitText("Replaced 1 message.");
         browser.clickFirst("4711", "button").awaitText("\"quantity\": 1").awaitNoText("checked");
     }
 

@@ -35,10 +35,20 @@ public record RoleGrants(Configuration configuration) {
                 .toList();
     }
 
-    /** Returns false if the management actions let the user create no queue or topic with any name. */
+    /** Returns false if the user can create no queue or topic with any name through the management actions. */
     public boolean mayCreate(Credential user) {
-        var needed = AuthorizationPolicy.name(CheckType.CREATE_DURABLE_QUEUE);
-        return isUnknown(user)
+        return hasAnywhere(user, CheckType.CREATE_DURABLE_QUEUE);
+    }
+
+    /** Returns false if the user can send to no queue or topic, and so cannot move a message either. */
+    public boolean maySend(Credential user) {
+        return hasAnywhere(user, CheckType.SEND);
+    }
+
+    private boolean hasAnywhere(Credential user, CheckType permission) {
+        var needed = AuthorizationPolicy.name(permission);
+        return user.isUnlimited()
+                || isUnknown(user)
                 || of(user).stream().anyMatch(grant -> grant.permissions().contains(needed));
     }
 

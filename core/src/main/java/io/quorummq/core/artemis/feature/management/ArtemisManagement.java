@@ -28,7 +28,6 @@ import io.quorummq.core.management.TailRequest;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.remote.RemoteQueues;
-import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureExecutor;
 import java.time.Duration;
 import java.util.List;
@@ -233,11 +232,11 @@ record ArtemisManagement(
 
     @Override
     public String removableTopic(String name) {
-        var shown = operator.tenant().orElse(TenantName.DEFAULT).nameOf(name);
+
         var topic = operator.findTopic(name)
                 .or(() -> operator.withoutPrefix(name).flatMap(operator::findTopic))
-                .orElseThrow(() -> CmqError.TOPIC_NOT_FOUND.because("topicName", shown));
-        operator.require("topicName", shown, Permission.DELETE, topic.getName());
+                .orElseThrow(() -> CmqError.TOPIC_NOT_FOUND.because("topicName", operator.shown(name)));
+        operator.require("topicName", name, Permission.DELETE, topic.getName());
         return topic.getName().toString();
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.feature.management;
 
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorSummary;
 import io.quorummq.core.LineSanitizer;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.queue.send.BodySizeRule;
@@ -97,7 +98,7 @@ final class MoveBatch {
         var found =
                 operator.findOrigin(name).map(MoveTarget::of).or(() -> MoveTarget.findRemote(name, operator, remote));
         if (found.isEmpty()) {
-            return "queue " + LineSanitizer.of(name, 200) + " does not exist";
+            return "queue " + LineSanitizer.of(operator.shown(name), 200) + " does not exist";
         }
         var target = found.get();
         targets.put(ref.getMessageID(), target);
@@ -117,7 +118,7 @@ final class MoveBatch {
             check.run();
             return "";
         } catch (CmqException refusal) {
-            return refusal.details().text();
+            return ErrorSummary.of(refusal.details());
         }
     }
 

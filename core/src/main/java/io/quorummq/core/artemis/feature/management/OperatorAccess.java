@@ -66,7 +66,7 @@ record OperatorAccess(
 
     /** Returns the queue named by a request parameter, after checking the given permission on it. */
     Queue queue(String parameter, String name, Permission permission) {
-        var queue = findNamed(name).orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because(parameter, name));
+        var queue = findNamed(name).orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because(parameter, shown(name)));
         requireOnQueue(parameter, name, permission, queue);
         return queue;
     }
@@ -167,10 +167,15 @@ record OperatorAccess(
         return account.isEmpty() ? Optional.empty() : permissions.missingOnQueue(account, permission, destination);
     }
 
-    private static void reject(String parameter, String value, Optional<String> lacking) {
+    /** Returns an address as the caller's tenant names it. */
+    String shown(String address) {
+        return tenant.orElse(TenantName.DEFAULT).nameOf(address);
+    }
+
+    private void reject(String parameter, String value, Optional<String> lacking) {
         lacking.ifPresent(missing -> {
             throw CmqError.NO_PERMISSION.because(
-                    parameter, value, "names on which a role of this SecretId has the permission " + missing);
+                    parameter, shown(value), "names on which a role of this SecretId has the permission " + missing);
         });
     }
 

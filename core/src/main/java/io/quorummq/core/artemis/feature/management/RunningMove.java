@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.management;
 import io.quorummq.core.Audit;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.ErrorSummary;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.extension.InternalQueues;
 import io.quorummq.core.artemis.extension.QueueAddress;
@@ -441,7 +442,7 @@ final class RunningMove {
     private void fail(Throwable cause) {
         if (cause instanceof CmqException refusal) {
             rejection = refusal;
-            problem = refusal.details().text();
+            problem = ErrorSummary.of(refusal.details());
         } else {
             LOG.warn("Move {} failed", id, cause);
             problem = "see the leader's log for the cause; each message is in one of the two queues";

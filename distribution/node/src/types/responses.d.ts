@@ -118,6 +118,7 @@ interface SubscriptionRow extends Guarded {
   nextAttemptMillis?: number;
   lastError?: string;
   lastErrorMillis?: number;
+  lastSuccessMillis?: number;
   [name: string]: unknown;
 }
 
@@ -248,6 +249,7 @@ interface Session extends User {
   seesCluster: boolean;
   administrator: boolean;
   mayCreate: boolean;
+  maySend: boolean;
   managesTenants: boolean;
 }
 
@@ -408,7 +410,7 @@ interface Responses extends Record<Command, unknown> {
   QueryMessageTrace: { eventList: TraceEvent[]; droppedEvents: number; nextCursor?: string };
   ReadMessageBody: { size: number; bodyEncoding: "text" | "base64" | "other"; data: string };
   RetrySubscription: { msgCount: number };
-  RewindQueue: { msgCount: number; consumers: number };
+  RewindQueue: { msgCount: number; consumers: string[] };
   TailQueue: TailPage;
   TailTopic: TailPage;
 }

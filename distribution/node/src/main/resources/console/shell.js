@@ -20,6 +20,7 @@ import { Topic } from "./screens/topic.js";
 import { Topics } from "./screens/topics.js";
 import { UserScreen } from "./screens/user.js";
 import { Users } from "./screens/users.js";
+import { SessionContext } from "./session.js";
 import { isSharded } from "./shards.js";
 
 /**
@@ -93,7 +94,9 @@ export function Shell({ firstSession, onLogOut }) {
     <main ref=${main} tabindex="-1">
       <${ClusterNotice} cluster=${cluster} />
       <div class="stack" key=${place + session.user}>
-        <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant} />
+        <${SessionContext.Provider} value=${session}>
+          <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant} />
+        <//>
         <${DialogHost} />
       </div>
     </main>

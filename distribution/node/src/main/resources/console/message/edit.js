@@ -66,7 +66,7 @@ export function askToEdit(queueName, message) {
       if (outcome.state === "failed") {
         throw new CallError(outcome.text);
       }
-      return outcome;
+      return outcome.state === "done" ? `${outcome.text} The edited one is in ${sourceQueue || queueName}.` : outcome;
     },
   });
 }

@@ -111,7 +111,7 @@ async function firstLines(file) {
  */
 async function importLines({ call, detach, progress }, target, file) {
   let [position, imported, skipped, unsure, cursor, isStopped] = [0, 0, 0, 0, "", false];
-  const again = "Import the file again to continue: no line is stored twice.";
+  const again = "To continue, import the file again. The lines that are stored will be skipped.";
   try {
     while (position < file.size && !isStopped) {
       const octets = await firstLines(file.slice(position));
@@ -139,11 +139,11 @@ async function importLines({ call, detach, progress }, target, file) {
     }
   } catch (thrown) {
     const { message, isUnknown } = errorOf(thrown);
-    const before = "The lines before it may have been imported.";
-    return {
-      state: isUnknown ? "unknown" : imported > 0 ? "partly done" : "failed",
-      text: `${message} ${before} ${again}`,
-    };
+    if (imported + skipped + unsure === 0 && !isUnknown) {
+      throw thrown;
+    }
+    const text = `${message} Imported ${isUnknown ? "at least " : ""}${count(imported, "message")} before that. ${again}`;
+    return { state: isUnknown ? "unknown" : imported > 0 ? "partly done" : "failed", text };
   }
   const earlier = ` Skipped ${count(skipped, "line")} of an earlier import. To store them again, give a new import ID.`;
   const repeated = unsure > 0 ? ` After a lost response, ${count(unsure, "more line")} turned out to be stored.` : "";
@@ -151,7 +151,7 @@ async function importLines({ call, detach, progress }, target, file) {
   if (position < file.size) {
     return { state: "partly done", text: `${text} It was stopped. ${again}` };
   }
-  return { state: skipped > 0 ? "partly done" : "done", text };
+  return { state: "done", text };
 }
 
 /** @param {string} queueName */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { call, errorOf, may, patiently, pause, sentence } from "../api.js";
+import { CallError, call, errorOf, may, patiently, pause, sentence } from "../api.js";
 import { count, nameText, number, time } from "../format.js";
 import { html, useEffect, useRef } from "../lib/preact.js";
 import { badge, Card, opener, queueLink } from "../parts/blocks.js";
@@ -10,7 +10,8 @@ import { act, OUTCOME_TONES } from "../parts/outcomes.js";
 import { MESSAGES, quantityFields } from "../parts/quantities.js";
 import { actions, figures, table } from "../parts/table.js";
 import { refresh, useQuery } from "../query.js";
-import { SelectionSummary } from "./selection.js";
+import { useSession } from "../session.js";
+import { SelectionSummary, scopeOf } from "./selection.js";
 
 /** @import { Selection } from "./selection.js" */
 
@@ -52,14 +53,14 @@ function outcomeOf({ kind, state, moved, skipped, problem }, expected = 0, past 
 }
 
 /**
+ * The notice of a move that this page follows tells how it has ended.
  * @param {Caller} call
  * @param {Move} move
  */
-function stop(call, { moveId, kind }) {
+function stop(call, { moveId, kind }, isFollowed = false) {
   return act(`Stop the ${kind}`, async () => {
     await call("CancelMove", { moveId });
-    refresh();
-    return undefined;
+    return isFollowed ? undefined : "The list of moves shows how far it had come.";
   });
 }
 
@@ -74,7 +75,9 @@ export async function follow({ call, detach, progress }, started, { expected, pa
   detach();
   let move = started;
   while (move.state === "running") {
-    progress(`${past} ${number(move.moved)} and skipped ${number(move.skipped)} so far.`, () => stop(call, started));
+    progress(`${past} ${number(move.moved)} and skipped ${number(move.skipped)} so far.`, () =>
+      stop(call, started, true),
+    );
     await pause(POLL_MILLIS);
     const latest = await patiently(() => call("DescribeMoves", { moveId: started.moveId })).then(
       ({ moveList }) => moveList[0] ?? "The leader has changed, which stops a move.",
@@ -97,7 +100,7 @@ function askToMove(kind, selection) {
   const { verb, effect } = KINDS[kind];
   const ids = selection.msgId ?? [];
   openDialog({
-    title: `${verb} from ${nameText(selection.queueName)}`,
+    title: `${verb} ${scopeOf(selection)} ${nameText(selection.queueName)}`,
     submit: verb,
     danger: kind === "discard",
     body: html`
@@ -107,7 +110,17 @@ function askToMove(kind, selection) {
       ${ids.length !== 1 && html`<div class="pairs">${quantityFields(LIMITS)}</div>`}`,
     perform: async (task) => {
       const action = kind === "discard" ? "DiscardMessages" : "MoveMessages";
-      const move = await task.call(action, { ...selection, ...task.edits });
+      const { counted, maxMessages } = task.values;
+      if (counted === "0") {
+        throw new CallError("No message matches.");
+      }
+      // Messages that have arrived since the count must not make the move larger than the dialog says.
+      const most = Math.min(...[counted, maxMessages].filter(Boolean).map(Number));
+      const move = await task.call(action, {
+        ...selection,
+        ...task.edits,
+        maxMessages: most < Infinity ? most : undefined,
+      });
       const isByIdAlone = Object.keys(selection).length === 2 && !task.edits.maxMessages;
       return follow(task, move, { expected: isByIdAlone ? ids.length : 0 });
     },
@@ -116,15 +129,14 @@ function askToMove(kind, selection) {
 
 /**
  * The buttons that take the selected messages out of a queue.
- * @param {Guarded} queue
- * @param {Selection} selection
- * @param {boolean} areDead
+ * @param {{ queue: Guarded, selection: Selection, areDead: boolean }} props
  */
-export function moveButtons(queue, selection, areDead) {
+export function MoveButtons({ queue, selection, areDead }) {
+  const { maySend } = useSession();
   return (
     may(queue, "consume") && [
-      areDead && opener("Redrive", () => askToMove("redrive", selection)),
-      opener("Move", () => askToMove("move", selection)),
+      maySend && areDead && opener("Redrive", () => askToMove("redrive", selection)),
+      maySend && opener("Move", () => askToMove("move", selection)),
       opener("Discard", () => askToMove("discard", selection), "danger"),
     ]
   );

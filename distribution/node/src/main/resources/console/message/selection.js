@@ -38,20 +38,32 @@ export function selectionOf(queueName, parameters) {
 }
 
 /**
- * Writes a selection to the URL.
- * @param {{ selection: Selection }} props
+ * Says in a title how much of a queue is selected.
+ * @param {Selection} selection
  */
-export function SelectionForm({ selection }) {
+export function scopeOf({ queueName: _, msgId = [], state, ...conditions }) {
+  if (msgId.length > 0) {
+    return "from";
+  }
+  return Object.keys(conditions).length === 0 && state === "all" ? "every message of" : "all matches in";
+}
+
+/**
+ * Writes a selection to the URL.
+ * @param {{ selection: Selection, problem?: CallError, onEdit: (isEdited: boolean) => void }} props
+ */
+export function SelectionForm({ selection, problem, onEdit }) {
   /** @param {Texts} values */
   const search = (values) => {
     refine({ ...values, cursor: "" });
     refresh();
+    onEdit(false);
   };
   /** @type {(name: "text" | "selector" | "sourceQueue" | "reason", attributes?: object) => View} */
   const field = (name, attributes) =>
     html`<${Field} label=${LABELS[name]} name=${name} initial=${selection[name] ?? ""} ...${attributes} />`;
   return html`
-    <${Form} look="filters" submit="Search" onSubmit=${search}>
+    <${Form} look="filters" submit="Search" onSubmit=${search} problem=${problem} onInput=${() => onEdit(true)}>
       ${field("text", { type: "search" })}
       <${Field} label=${LABELS.msgId} name="msgId" initial=${selection.msgId?.join(", ")} />
       ${field("selector", { placeholder: "region = 'eu'" })}
@@ -84,5 +96,8 @@ export function SelectionSummary({ selection }) {
     [LABELS.state]: state === "all" ? "all, including leased and delayed" : state,
     Selected: html`<b>${!search.isComplete && "at least "}${count(search.matches, "message")}</b>`,
   };
-  return html`<${Facts} of=${facts} /><${SearchProgress} search=${search} />`;
+  return html`
+    <${Facts} of=${facts} />
+    <${SearchProgress} search=${search} />
+    ${search.isComplete && html`<input type="hidden" name="counted" value=${search.matches} />`}`;
 }

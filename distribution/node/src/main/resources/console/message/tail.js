@@ -84,7 +84,7 @@ export function Tail({ queue, topic, parameters: { selector = "" } }) {
   const [held, hold] = useState(/** @type {Message[] | null} */ (null));
   /** @param {Tailed} tailed */
   const view = ({ messages, seen, missed, gapMillis, error }) => html`
-    <${Problem} error=${error} />
+    <${Problem} error=${error?.status !== 400 && error} />
     ${missed > 0 && html`<p class="notice warn">Missed ${count(missed, "message")}, because they arrived too fast.</p>`}
     ${gapMillis && html`<p class="notice warn">Messages may be missing before ${time(gapMillis)}, because the tail was interrupted.</p>`}
     ${
@@ -103,7 +103,7 @@ export function Tail({ queue, topic, parameters: { selector = "" } }) {
   };
   return html`
     <${Card}>
-      <${Form} look="filters" submit="Apply" onSubmit=${apply}>
+      <${Form} look="filters" submit="Apply" onSubmit=${apply} problem=${live?.error?.status === 400 ? live.error : undefined}>
         <${Field} label="Selector" name="selector" type="search" initial=${selector} placeholder="region = 'eu'" />
       <//>
       ${live ? view(live) : html`<p class="empty">Loading…</p>`}

@@ -7,10 +7,11 @@ import { badge, Facts, opener } from "../parts/blocks.js";
 import { Dialog } from "../parts/dialog.js";
 import { figures, table } from "../parts/table.js";
 import { refine } from "../route.js";
+import { useSession } from "../session.js";
 import { Body } from "./body.js";
 import { delayButtons } from "./delays.js";
 import { askToEdit } from "./edit.js";
-import { moveButtons } from "./moves.js";
+import { MoveButtons } from "./moves.js";
 import { SearchProgress, useSearch } from "./search.js";
 
 const BODY_LENGTH_MAX = 65_536;
@@ -93,18 +94,16 @@ export function MessageDetails({ message, queueName }) {
     ${message.history.length > 0 && html`<h3>History</h3>${table(HISTORY, message.history)}`}`;
 }
 
-/**
- * @param {QueueRow} queue
- * @param {Message} message
- */
-function buttons(queue, message) {
+/** @param {{ queue: QueueRow, message: Message }} props */
+function Buttons({ queue, message }) {
+  const { maySend } = useSession();
   const { queueName } = queue;
   const isDead = Boolean(message.sourceQueue);
   return html`
     <div class="row end">
-      ${opener(isDead ? "Edit and redrive" : "Edit", () => askToEdit(queueName, message))}
+      ${(isDead ? maySend : may(queue, "send")) && opener(isDead ? "Edit and redrive" : "Edit", () => askToEdit(queueName, message))}
       ${message.state === "delayed" && delayButtons(queueName, message)}
-      ${moveButtons(queue, { queueName, msgId: [message.msgId] }, isDead)}
+      <${MoveButtons} queue=${queue} selection=${{ queueName, msgId: [message.msgId] }} areDead=${isDead} />
     </div>`;
 }
 
@@ -124,7 +123,7 @@ export function MessageDialog({ queue, msgId }) {
   const message = shown.current;
   const missing = html`<p class="notice warn">The queue has no message with this ID. It may have been consumed, moved or deleted.</p>`;
   const body = message
-    ? html`${may(queue, "consume") && buttons(queue, message)}<${MessageDetails} message=${message} queueName=${queueName} />`
+    ? html`${may(queue, "consume") && html`<${Buttons} queue=${queue} message=${message} />`}<${MessageDetails} message=${message} queueName=${queueName} />`
     : html`<${SearchProgress} search=${search} />${search.isComplete && missing}`;
   return html`<${Dialog} title="Message ${msgId} of ${nameText(queueName)}" wide body=${body} onClosed=${close} />`;
 }

@@ -27,7 +27,10 @@ export function Backlogs({ title, sort }) {
       figures("Consumers", (queue) => queue.consumers),
     ];
     const waiting = queueList.filter((queue) => (sort === "oldest" ? queue.oldestMillis : queue.messages) > 0);
-    return table(columns, waiting, { keyOf: (queue) => queue.queueName, empty: "No messages are waiting." });
+    return table(columns, waiting, {
+      keyOf: (queue) => queue.queueName,
+      empty: "No messages are waiting in this tenant.",
+    });
   });
   return html`<${Card} title=${html`<a href=${link("queues", { sort })}>${title}</a>`}>${rows}<//>`;
 }

@@ -12,9 +12,18 @@ import { outcomeOf } from "./outcomes.js";
 const FormContext = createContext(/** @type {FormState} */ ({ entries: new Set() }));
 let fieldCount = 0;
 
-/** @param {CallError} error */
-function ruleOf({ allowed: { rule }, message }) {
-  return rule ? `This is not accepted. Allowed: ${sentence(rule)}` : message;
+/**
+ * Words the rule of an error, in which other parameters become the labels and texts of their inputs.
+ * @param {CallError} error
+ * @param {Set<Entry>} entries
+ */
+function ruleOf({ allowed: { rule }, message }, entries) {
+  const worded = rule?.replace(/\b([a-z]+[A-Z]\w+)(?:=\d+|, which is \d+)?/g, (whole, name) => {
+    const input = [...entries].find(({ parameters }) => parameters.includes(name))?.input;
+    const label = input?.labels?.[0].textContent;
+    return label && input.value ? `"${label}" (${input.value})` : whole.replace(/^queueName$/, "this one");
+  });
+  return worded ? `This is not accepted. Allowed: ${sentence(worded)}` : message;
 }
 
 /**
@@ -73,7 +82,7 @@ export function Field({
     entries.add(entry);
     return () => entries.delete(entry);
   });
-  const problem = error && faulty === input.current && (explain?.(error) ?? ruleOf(error));
+  const problem = error && faulty === input.current && (explain?.(error) ?? ruleOf(error, entries));
   return html`
     <div class="field">
       <label for=${id}>${label}</label>
@@ -145,11 +154,17 @@ function read(form, entries) {
 /**
  * Passes all values and the edited ones to `onSubmit`, prevents concurrent submissions, and shows an error at its field.
  * @param {{ submit: string, danger?: boolean, onSubmit: (values: Texts, edits: Texts) => unknown,
- *   onCancel?: () => void, look?: string, children: View }} props
+ *   onCancel?: () => void, onInput?: () => void, problem?: CallError, look?: string, children: View }} props
+ *   `problem` is an error of the values that turned up after their submission.
  */
-export function Form({ submit, danger, onSubmit, onCancel, look = "stack", children }) {
+export function Form({ submit, danger, onSubmit, onCancel, onInput, problem, look = "stack", children }) {
   const [entries] = useState(/** @type {Set<Entry>} */ (new Set()));
-  const [{ isBusy, error, faulty }, setState] = useState(/** @type {Partial<FormState> & { isBusy?: true }} */ ({}));
+  const [{ isBusy, error = problem }, setState] = useState(/** @type {{ isBusy?: true, error?: CallError }} */ ({}));
+  const faulty = [...entries].find(({ parameters }) => parameters.includes(error?.parameter ?? ""))?.input;
+  useLayoutEffect(() => {
+    faulty?.closest("details")?.setAttribute("open", "");
+    faulty?.focus();
+  }, [error]);
   /** @param {SubmitEvent & { target: HTMLFormElement }} event */
   const submitted = async (event) => {
     event.preventDefault();
@@ -162,17 +177,13 @@ export function Form({ submit, danger, onSubmit, onCancel, look = "stack", child
       await onSubmit(values, edits);
       setState({});
     } catch (thrown) {
-      const error = errorOf(thrown);
-      const faulty = [...entries].find(({ parameters }) => parameters.includes(error.parameter ?? ""))?.input;
-      faulty?.closest("details")?.setAttribute("open", "");
-      faulty?.focus();
-      setState({ error, faulty });
+      setState({ error: errorOf(thrown) });
     }
   };
   const outcome = error && !faulty && outcomeOf(error);
   const unknown = error?.isUnknown && html`<b>The outcome is unknown. </b>`;
   return html`
-    <form class=${look} onSubmit=${submitted}>
+    <form class=${look} onSubmit=${submitted} onInput=${onInput}>
       <${FormContext.Provider} value=${{ entries, error, faulty }}>${children}<//>
       ${outcome && html`<p class="notice ${unknown ? "warn" : "bad"}" role="alert">${unknown}${outcome.text}</p>`}
       <div class="row end">

@@ -60,22 +60,22 @@ function NoLeader({ status }) {
  */
 function useLeaderChange(status) {
   const known = useRef(new Map());
-  const [change, setChange] = useState("");
+  const [changes, setChanges] = useState(/** @type {Texts} */ ({}));
   useEffect(() => {
-    const changes = [];
     for (const shard of status?.shards ?? []) {
       const [before, leader] = [known.current.get(shard.shard), leaderOf(shard)];
       if (before && leader && leader !== before) {
         const subject = isSharded(status) ? `The leader of shard ${shard.shard}` : "The leader";
-        changes.push(`${subject} changed from ${before} to ${leader}.`);
+        setChanges((told) => ({ ...told, [shard.shard]: `${subject} changed from ${before} to ${leader}.` }));
       }
       known.current.set(shard.shard, leader ?? before);
     }
-    if (changes.length > 0) {
-      setChange(`${changes.join(" ")} Moves that were running ${isSharded(status) ? "there " : ""}have stopped.`);
-    }
   }, [status]);
-  return [change, () => setChange("")];
+  const text = Object.values(changes).join(" ");
+  return [
+    text && `${text} Moves that were running ${isSharded(status) ? "there " : ""}have stopped.`,
+    () => setChanges({}),
+  ];
 }
 
 /**

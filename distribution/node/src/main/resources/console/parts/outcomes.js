@@ -46,8 +46,7 @@ addEventListener("beforeunload", (event) => {
  */
 export function outcomeOf({ isUnknown, isConflict, message }) {
   if (isConflict) {
-    const text =
-      "Nothing was saved, because someone else has changed these settings. The form now has their changes and your edits.";
+    const text = "Nothing was done, because someone else has made a change. You now see it, beside any edits of yours.";
     return { state: "failed", text };
   }
   return isUnknown

@@ -7,9 +7,12 @@ import { askToImport } from "../message/files.js";
 import { askToSend } from "../message/send.js";
 import { answered, Facts, opener } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
+import { Revision } from "../parts/form.js";
 import { Moment } from "../parts/quantities.js";
 import { useQuery } from "../query.js";
 import { link } from "../route.js";
+
+const LISTED_MAX = 20;
 
 /**
  * Names a part of a list, and counts the rest.
@@ -78,15 +81,24 @@ function askToPurge({ queueName }) {
   });
 }
 
+/**
+ * Keeps a dialog from deleting another queue that has taken the name in the meantime.
+ * @param {{ queueName: string }} props
+ */
+function QueueRevision({ queueName }) {
+  return html`<${Revision} of=${useQuery("GetQueueAttributes", { queueName }, { live: false }).data ?? {}} />`;
+}
+
 /** @param {QueueRow} queue */
-function askToDelete({ queueName }) {
+function askToDelete({ queueName, queueId }) {
   openDialog({
     title: `Delete ${nameText(queueName)}`,
     submit: "Delete",
     danger: true,
-    body: html`<p>This permanently deletes the queue.</p><${Losses} queueName=${queueName} isDeletion />`,
-    perform: async ({ call, go }) => {
-      await call("RemoveQueue", { queueName });
+    body: html`<p>This permanently deletes the queue.</p><${Losses} queueName=${queueName} isDeletion />
+      ${queueId && html`<${QueueRevision} queueName=${queueName} />`}`,
+    perform: async ({ call, go, values }) => {
+      await call("RemoveQueue", { ...values, queueName });
       go(link("queues"));
       return `Deleted ${nameText(queueName)}.`;
     },
@@ -122,13 +134,12 @@ async function previewRewind(call, queueName, millis) {
   const origin = location.hash;
   const rewind = { queueName, startConsumeTime: Math.floor(millis / 1000) };
   const { msgCount, consumers } = await call("RewindQueue", { ...rewind, dryRun: 1 });
-  const receivers =
-    consumers > 0 ? `Delivery to its ${count(consumers, "consumer")} begins at once.` : "It has no consumers now.";
+  const receivers = { "Connected consumers": listed(consumers.slice(0, LISTED_MAX), consumers.length) ?? "none" };
   openDialog(
     {
       title: `Rewind ${nameText(queueName)} to ${time(millis)}`,
       submit: "Rewind",
-      body: html`<p>The queue will deliver ${count(msgCount, "message")} again. ${receivers}</p>`,
+      body: html`<p>The queue will deliver ${count(msgCount, "message")} again.</p><${Facts} of=${receivers} />`,
       perform: ({ call }) => call("RewindQueue", rewind).then(() => "Rewound the queue."),
     },
     origin,

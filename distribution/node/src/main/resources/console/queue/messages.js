@@ -3,13 +3,13 @@
 import { bytes, count, reasonText, time } from "../format.js";
 import { html, useState } from "../lib/preact.js";
 import { askToExport } from "../message/files.js";
-import { Moves, moveButtons } from "../message/moves.js";
+import { MoveButtons, Moves } from "../message/moves.js";
 import { SearchProgress, useSearch } from "../message/search.js";
 import { SelectionForm, selectionOf } from "../message/selection.js";
 import { MessageDialog, PREVIEW, receiveCountOf } from "../message/view.js";
 import { badge, Card, opener } from "../parts/blocks.js";
 import { figures, table } from "../parts/table.js";
-import { refine, refined } from "../route.js";
+import { refine, refined, useWindowEvent } from "../route.js";
 
 /** @import { Selection } from "../message/selection.js" */
 
@@ -48,13 +48,15 @@ function columnsOf(areDead) {
   ];
 }
 
-/** @param {{ queue: QueueRow, selection: Selection, cursor?: string }} props */
-function Results({ queue, selection, cursor }) {
-  const search = useSearch({ ...selection, cursor, limit: PAGE_ROWS, bodyLength: PREVIEW_LENGTH });
+/**
+ * Ticks stay when the user turns the page, and end with a refresh, after which their messages may be gone.
+ * @param {{ queue: QueueRow, selection: Selection, cursor?: string, search: ReturnType<typeof useSearch>, isStale: boolean }} props
+ */
+function Results({ queue, selection, cursor, search, isStale }) {
   const { messages, isComplete, hasMore, nextCursor } = search;
   const [ticked, setTicked] = useState(/** @type {string[]} */ ([]));
   const ids = messages.map((message) => message.msgId);
-  const msgId = ticked.filter((id) => ids.includes(id));
+  useWindowEvent("refresh", () => setTicked([]));
   /** @type {(label: string, these: string[]) => View} */
   const box = (label, these) => {
     const isTicked = these.every((id) => ticked.includes(id));
@@ -65,17 +67,17 @@ function Results({ queue, selection, cursor }) {
   /** @type {Column<Message>} */
   const ticks = { head: box("Select this page", ids), cell: (row) => box(`Select ${row.msgId}`, [row.msgId]) };
   const areDead = messages.some((message) => message.sourceQueue);
-  const chosen = msgId.length > 0 ? { queueName: queue.queueName, msgId } : selection;
+  const chosen = ticked.length > 0 ? { queueName: queue.queueName, msgId: ticked } : selection;
   const buttons = html`
     <div class="row end">
-      <span class="muted">${msgId.length > 0 ? count(msgId.length, "selected message") : "Every match in the queue"}:</span>
+      <span class="muted">${ticked.length > 0 ? count(ticked.length, "selected message") : "Every match in the queue"}:</span>
       ${opener("Export", () => askToExport(chosen))}
-      ${moveButtons(queue, chosen, areDead)}
+      <${MoveButtons} queue=${queue} selection=${chosen} areDead=${areDead} />
     </div>`;
   const empty = cursor ? "No further message matches." : "No message matches.";
   return html`
-    <${SearchProgress} search=${search} />
-    ${messages.length > 0 && buttons}
+    ${search.error?.status !== 400 && html`<${SearchProgress} search=${search} />`}
+    ${isStale ? html`<p class="muted">Press Search to apply your conditions.</p>` : messages.length > 0 && buttons}
     ${(messages.length > 0 || isComplete) && table([ticks, ...columnsOf(areDead)], messages, { keyOf: (row) => row.msgId, empty })}
     <div class="row end">
       ${cursor && html`<a href=${refined({ cursor: "" })}>First page</a>`}
@@ -87,10 +89,13 @@ function Results({ queue, selection, cursor }) {
 export function Messages({ queue, parameters }) {
   const { cursor, message } = parameters;
   const selection = selectionOf(queue.queueName, parameters);
+  const search = useSearch({ ...selection, cursor, limit: PAGE_ROWS, bodyLength: PREVIEW_LENGTH });
+  const [isStale, setStale] = useState(false);
   return html`
     <${Card}>
-      <${SelectionForm} selection=${selection} />
-      <${Results} key=${JSON.stringify(selection)} queue=${queue} selection=${selection} cursor=${cursor} />
+      <${SelectionForm} selection=${selection} onEdit=${setStale} problem=${search.error?.status === 400 ? search.error : undefined} />
+      <${Results} key=${JSON.stringify(selection)} queue=${queue} selection=${selection} cursor=${cursor}
+        search=${search} isStale=${isStale} />
     <//>
     <${Moves} queueName=${queue.queueName} />
     ${message && html`<${MessageDialog} key=${message} queue=${queue} msgId=${message} />`}`;

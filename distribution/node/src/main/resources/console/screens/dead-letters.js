@@ -3,7 +3,7 @@
 import { may } from "../api.js";
 import { number, reasonText, time } from "../format.js";
 import { html } from "../lib/preact.js";
-import { Moves, moveButtons } from "../message/moves.js";
+import { MoveButtons, Moves } from "../message/moves.js";
 import { badge, badges, Heading, queueLink } from "../parts/blocks.js";
 import { list, useList } from "../parts/list.js";
 import { actions, table } from "../parts/table.js";
@@ -22,7 +22,11 @@ export function lettersOf({ queueName, sourceQueue, reason }, parameters) {
 function buttons(group) {
   const { queueName, sourceQueue, reason } = group;
   // An empty parameter selects everything, which would be more than this group.
-  return sourceQueue && reason && moveButtons(group, { queueName, sourceQueue, reason, state: "visible" }, true);
+  return (
+    sourceQueue &&
+    reason &&
+    html`<${MoveButtons} queue=${group} selection=${{ queueName, sourceQueue, reason, state: "visible" }} areDead />`
+  );
 }
 
 /** @param {DeadLetterGroup} group */

@@ -2,7 +2,7 @@
 
 import { number } from "../format.js";
 import { html } from "../lib/preact.js";
-import { answered, badge, Card, Heading } from "../parts/blocks.js";
+import { answered, badge, Card, Heading, NotFound } from "../parts/blocks.js";
 import { Outboxes, useOutboxes } from "../parts/outboxes.js";
 import { Placement } from "../parts/placement.js";
 import { isBehind, lagOf, roleBadge } from "../parts/replicas.js";
@@ -74,6 +74,9 @@ function TenantsAndRanges() {
 /** @param {ScreenProps} props */
 export function Shards({ cluster, session }) {
   const outboxes = useOutboxes(session, cluster.data);
+  if (session.tenant !== "default") {
+    return html`<${NotFound}>Only users of the default tenant can see the shards.<//>`;
+  }
   const transfer = actions((/** @type {ShardReplica} */ replica) => transferButton(session, replica, true));
   /** @param {Cluster} status */
   const tables = (status) => html`

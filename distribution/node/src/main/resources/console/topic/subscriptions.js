@@ -38,13 +38,21 @@ function askToDelete({ topicName, subscriptionName, protocol, endpoint, msgCount
  * @param {SubscriptionRow} subscription
  * @param {number} nowMillis
  */
-function stateOf({ holdReason, pushState, failingSinceMillis, nextAttemptMillis = 0 }, nowMillis) {
+function stateOf(
+  { holdReason, pushState, failingSinceMillis, nextAttemptMillis = 0, lastSuccessMillis, msgCount },
+  nowMillis,
+) {
   if (holdReason) {
     return html`${badge("held", "bad")}<div class="muted">${holdReason}</div>`;
   }
   const since = failingSinceMillis ? ` for ${age(failingSinceMillis, nowMillis)}` : "";
   const next = nextAttemptMillis > nowMillis && `next attempt in ${age(nowMillis, nextAttemptMillis)}`;
-  return pushState && html`${badge(pushState + since, TONES[pushState])}<div class="muted">${next}</div>`;
+  // A new leader knows nothing about earlier failures.
+  const isUntried = pushState === "ok" && msgCount > 0 && !lastSuccessMillis;
+  const state = isUntried
+    ? badge("none accepted yet", "warn")
+    : pushState && badge(pushState + since, TONES[pushState]);
+  return state && html`${state}<div class="muted">${next}</div>`;
 }
 
 /** @param {SubscriptionRow} subscription */

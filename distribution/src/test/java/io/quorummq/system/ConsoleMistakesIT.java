@@ -4,10 +4,12 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.config.Port;
 import io.quorummq.console.ConsoleClient;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.testing.LongGroup;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
@@ -50,7 +52,7 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                 .awaitText("3 → 5");
         call("SetQueueAttributes", "queueName", "edited", "deadLetterPolicy", policy("second-dead", 4));
 
-        browser.click("Save").awaitText("Nothing was saved", "Someone else has changed this to: 4");
+        browser.click("Save").awaitText("Nothing was done", "Someone else has changed this to: 4");
         browser.click("Preview…")
                 .awaitText("4 → 5", "moves to second-dead")
                 .click("Save")
@@ -71,21 +73,19 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         show("Topics").click("rumors").click("Change…").awaitNoText("Loading…").fill("filterTag", "mine");
         call("SetSubscriptionAttributes", "topicName", "rumors", "subscriptionName", "all", "filterTag.1", "theirs");
         browser.click("Save")
-                .awaitText("Nothing was saved", "changed this to: theirs")
+                .awaitText("Nothing was done", "changed this to: theirs")
                 .click("Cancel");
 
         browser.click("Tenants").click("globex", "Limits…").fill("maxTopics", "7");
         call("SetTenantAttributes", "tenant", "default", "tenantName", "globex", "maxQueues", "90");
         browser.click("Save")
-                .awaitText("Nothing was saved")
+                .awaitText("Nothing was done")
                 .awaitCondition("document.forms[0].maxQueues.value === '90'");
         browser.click("Save").awaitText("of 90 0 of 7");
 
         browser.click("Users").click("clerk").click("Roles…").fill("consume", "inbox");
         run("credential set clerk --send rumors");
-        browser.click("Save")
-                .awaitText("Nothing was saved")
-                .awaitCondition("document.forms[0].send.value === 'rumors'");
+        browser.click("Save").awaitText("Nothing was done").awaitCondition("document.forms[0].send.value === 'rumors'");
         browser.click("Save")
                 .awaitText("quorummq-consume:inbox", "quorummq-send:rumors")
                 .awaitNoText("send:inbox");
@@ -188,7 +188,10 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
         show("Dead letters").click("gone-dead", "Redrive…").click("Redrive");
 
-        browser.awaitText("source queue failed", "Redrive from gone-dead: failed.", "Skipped 2 messages.")
+        browser.awaitText(
+                        "source queue failed",
+                        "Redrive all matches in gone-dead: failed.",
+                        "Skipped 2 messages. Cause: queue gone does not exist.")
                 .awaitCondition("!document.querySelector('.good')");
         awaitBodies("gone-dead", "one", "two");
     }
@@ -201,15 +204,23 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
     }
 
     @Test
-    void rewindSaysWhatTheConsumersGet() {
+    void rewindNamesTheConsumers() throws Exception {
         createQueue("rewound");
         call("SetQueueAttributes", "queueName", "rewound", "rewindSeconds", "3600");
         call("SendMessage", "queueName", "rewound", "msgBody", "one");
-        var handle = call("ReceiveMessage", "queueName", "rewound", "pollingWaitSeconds", "20")
-                .text("receiptHandle");
-        call("DeleteMessage", "queueName", "rewound", "receiptHandle", handle);
+        addUser("rewinder", "--tenant acme --consume rewound");
+        try (var factory = new ActiveMQConnectionFactory(
+                        "tcp://" + cluster.nodes().getFirst().at(Port.CORE));
+                var jms = factory.createContext("rewinder", KEY)) {
+            assertThat(jms.createConsumer(jms.createQueue("acme.rewound")).receive(TestCluster.PATIENCE.toMillis()))
+                    .isNotNull();
+            awaitBodies("rewound");
 
-        showQueue("rewound").click("Rewind…").click("Preview").awaitText("The queue will deliver 1 message again.");
+            showQueue("rewound")
+                    .click("Rewind…")
+                    .click("Preview")
+                    .awaitText("will deliver 1 message again. Connected consumers", "127.0.0.1");
+        }
     }
 
     @Test
@@ -316,5 +327,46 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         browser.awaitText("Selector note IS NULL", "Reason received once", "Selected 3 messages", "Tenant acme");
         browser.click("Discard").awaitText("Discarded 3 messages.", "No message matches.");
         browser.click("Balance").awaitText("purged or discarded on request purged 3");
+    }
+
+    @Test
+    void discardTakesNoMoreThanItShows() {
+        createQueue("growing", "counted");
+        showQueue("growing").click("Messages").awaitText("Discard…").fill("selector", "a = '");
+        browser.awaitNoText("Discard…")
+                .click("Search")
+                .awaitErrorAt("selector", "")
+                .fill("selector", "")
+                .click("Search");
+        browser.click("Discard…").awaitText("Discard every message of growing", "Selected 1 message");
+        call("SendMessage", "queueName", "growing", "msgBody", "later");
+
+        browser.click("Discard").awaitText("Discarded 1 message.");
+
+        awaitBodies("growing", "later");
+    }
+
+    @Test
+    void deletionSparesAQueueThatHasTakenTheName() {
+        createQueue("reborn");
+        showQueue("reborn").click("Delete…").awaitCondition("!!document.forms[0].ifRevision");
+        call("DeleteQueue", "queueName", "reborn");
+        createQueue("reborn", "new");
+
+        browser.click("Delete").awaitText("Nothing was done", "Messages 1,");
+
+        awaitBodies("reborn", "new");
+    }
+
+    @Test
+    void consumerIsOfferedNothingThatNeedsSending() throws Exception {
+        createDeadLetters("taken", "body");
+        addUser("taker", "--tenant acme --consume taken-dead");
+
+        logIn("taker", KEY).click("Dead letters").awaitText("Discard…").awaitNoText("Redrive…", "Move…");
+        browser.click("Browse 1")
+                .clickFirst("body", "button")
+                .awaitText("Discard…")
+                .awaitNoText("Edit");
     }
 }

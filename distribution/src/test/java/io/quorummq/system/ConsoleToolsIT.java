@@ -114,7 +114,7 @@ final class ConsoleToolsIT extends ShardedConsoleFixture {
                 .awaitText("Imported 2 messages.");
         browser.click("Import…").upload("file", file).click("Import").awaitText("Imported 0 messages. Skipped");
         browser.click("Import…").upload("file", Files.writeString(directory.resolve("bad"), "{\"body\": \"x\"\n"));
-        browser.click("Import").awaitText("Import into target: failed.", "ine 1");
+        browser.click("Import").awaitText("ine 1").click("Cancel");
 
         browser.click("Messages")
                 .awaitText("grüße", "Messages 2 ")
@@ -164,16 +164,16 @@ final class ConsoleToolsIT extends ShardedConsoleFixture {
                 .fill("targetQueue", "watched")
                 .fill("rate", "1")
                 .click("Move");
-        browser.awaitText("Move from slow: running.")
+        browser.awaitText("Move every message of slow: running.")
                 .click("Stop")
-                .awaitText("Move from slow: partly done.", "It was stopped");
+                .awaitText("Move every message of slow: partly done.", "It was stopped");
         browser.click("Move…")
                 .fill("targetQueue", "watched")
                 .fill("rate", "1")
                 .click("Move")
-                .awaitText("Move from slow: running.");
+                .awaitText("Move every message of slow: running.");
         changeLeader();
-        browser.awaitText("Move from slow: unknown.");
+        browser.awaitText("Move every message of slow: unknown.");
     }
 
     private static void changeLeader() throws Exception {

@@ -21,9 +21,14 @@ final class ActionFailure extends RuntimeException {
 
     /** The parameters that an error can mean by a name, in order of preference. */
     private static final Map<String, List<String>> MEANINGS = Map.of(
-            "tenant", List.of("tenantName", "tenant"),
-            "queueName", List.of("queueName", "deadLetterQueueName", "endpoint"),
-            "deadLetterQueue", List.of("deadLetterQueueName"));
+            "tenant",
+            List.of("tenantName", "tenant"),
+            "tag",
+            List.of("filterTag", "msgTag"),
+            "queueName",
+            List.of("queueName", "deadLetterQueueName", "endpoint"),
+            "deadLetterQueue",
+            List.of("deadLetterQueueName"));
 
     private final transient Reply reply;
     private final transient Map<String, String> form;
@@ -81,7 +86,7 @@ final class ActionFailure extends RuntimeException {
 
     /** An empty value is no cause of an error, and neither is the word that removes an attribute. */
     private boolean hasValue(String name) {
-        var value = form.getOrDefault(name, "");
+        var value = form.getOrDefault(name, form.getOrDefault(name + ".0", ""));
         return !value.isEmpty() && !(name.equals("deadLetterQueueName") && value.equalsIgnoreCase("none"));
     }
 }

@@ -29,6 +29,7 @@ public record ConsoleUserHandler(
         var members = describe(call.by());
         var granted = grants.get();
         members.put("mayCreate", granted.mayCreate(call.by()));
+        members.put("maySend", granted.maySend(call.by()));
         members.put("managesTenants", granted.managesTenants(call.by()));
         return CompletableFuture.completedFuture(Json.bytes(members));
     }
@@ -183,7 +184,7 @@ public record ConsoleUserHandler(
             return user.get();
         } catch (CredentialException e) {
             throw ProblemType.INVALID_REQUEST
-                    .because(String.valueOf(e.getMessage()))
+                    .because(String.valueOf(e.getMessage()).replaceFirst("^secretId", "The name"))
                     .about(parameter);
         }
     }

@@ -69,8 +69,9 @@ export function callerOfTenant(tenant = route().parameters.tenant) {
  * Repeats a step of a long action through a leader change. The step must be safe to repeat.
  * @template T
  * @param {() => Promise<T>} step
+ * @param {(text: string) => void} [tell]
  */
-export async function patiently(step) {
+export async function patiently(step, tell) {
   const deadline = performance.now() + PATIENCE_MILLIS;
   for (;;) {
     try {
@@ -79,6 +80,7 @@ export async function patiently(step) {
       if (!errorOf(error).isPassing || performance.now() > deadline) {
         throw error;
       }
+      tell?.(`The progress is unknown. ${errorOf(error).message} Trying again for up to a minute.`);
       await pause(1000);
     }
   }

@@ -93,9 +93,11 @@ export function Shell({ firstSession, onLogOut }) {
     </header>
     <main ref=${main} tabindex="-1">
       <${ClusterNotice} cluster=${cluster} />
-      <div class="stack" key=${place + session.user}>
+      <div class="contents" key=${place + session.user}>
         <${SessionContext.Provider} value=${session}>
-          <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant} />
+          <div class="stack">
+            <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant} />
+          </div>
         <//>
         <${DialogHost} />
       </div>

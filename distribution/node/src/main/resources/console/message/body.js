@@ -33,7 +33,7 @@ function save(queueName, { msgId, bodyEncoding }) {
     /** @returns {AsyncIterable<[BlobPart, string]>} */
     async function* pieces() {
       for (let size = 1; offset < size;) {
-        const piece = await patiently(() => task.call("ReadMessageBody", { queueName, msgId, offset }));
+        const piece = await patiently(() => task.call("ReadMessageBody", { queueName, msgId, offset }), task.progress);
         const octets = Uint8Array.fromBase64(piece.data);
         [offset, size] = [offset + octets.length, piece.size];
         yield [octets, `Read ${bytes(offset)} of ${bytes(size)}.`];

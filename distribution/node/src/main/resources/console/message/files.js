@@ -57,7 +57,10 @@ export function askToExport(selection) {
       async function* pages() {
         let cursor = "";
         do {
-          const page = await patiently(() => task.call("ExportMessages", { ...selection, cursor }));
+          const page = await patiently(
+            () => task.call("ExportMessages", { ...selection, ...task.values, cursor }),
+            task.progress,
+          );
           exported += page.matches;
           cursor = page.nextCursor;
           yield [
@@ -119,11 +122,13 @@ async function importLines({ call, detach, progress }, target, file) {
       const lines = octets.toBase64({ alphabet: "base64url", omitPadding: true });
       const more = Number(position < file.size);
       let isRepeated = false;
-      const reply = await patiently(() =>
-        call("ImportMessages", { ...target, lines, cursor, more }).catch((error) => {
-          isRepeated ||= errorOf(error).isUnknown;
-          throw error;
-        }),
+      const reply = await patiently(
+        () =>
+          call("ImportMessages", { ...target, lines, cursor, more }).catch((error) => {
+            isRepeated ||= errorOf(error).isUnknown;
+            throw error;
+          }),
+        progress,
       );
       // The lines that a repeated request skips may have been stored by its first attempt.
       unsure += isRepeated ? reply.skippedLines : 0;

@@ -79,7 +79,7 @@ export async function follow({ call, detach, progress }, started, { expected, pa
       stop(call, started, true),
     );
     await pause(POLL_MILLIS);
-    const latest = await patiently(() => call("DescribeMoves", { moveId: started.moveId })).then(
+    const latest = await patiently(() => call("DescribeMoves", { moveId: started.moveId }), progress).then(
       ({ moveList }) => moveList[0] ?? "The leader has changed, which stops a move.",
       (thrown) => `Its progress cannot be read: ${errorOf(thrown).message}`,
     );
@@ -110,15 +110,16 @@ function askToMove(kind, selection) {
       ${ids.length !== 1 && html`<div class="pairs">${quantityFields(LIMITS)}</div>`}`,
     perform: async (task) => {
       const action = kind === "discard" ? "DiscardMessages" : "MoveMessages";
-      const { counted, maxMessages } = task.values;
+      const { counted, maxMessages, untilMillis } = task.values;
       if (counted === "0") {
         throw new CallError("No message matches.");
       }
-      // Messages that have arrived since the count must not make the move larger than the dialog says.
+      // A message that has changed its state since the count must not make the move larger either.
       const most = Math.min(...[counted, maxMessages].filter(Boolean).map(Number));
       const move = await task.call(action, {
         ...selection,
         ...task.edits,
+        untilMillis,
         maxMessages: most < Infinity ? most : undefined,
       });
       const isByIdAlone = Object.keys(selection).length === 2 && !task.edits.maxMessages;

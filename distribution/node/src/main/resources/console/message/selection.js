@@ -2,10 +2,10 @@
 
 import { count, nameText, reasonText, time } from "../format.js";
 import { html } from "../lib/preact.js";
-import { Facts } from "../parts/blocks.js";
+import { answered, Facts } from "../parts/blocks.js";
 import { Field, Form } from "../parts/form.js";
 import { Moment } from "../parts/quantities.js";
-import { refresh } from "../query.js";
+import { refresh, useQuery } from "../query.js";
 import { refine } from "../route.js";
 import { SearchProgress, useSearch } from "./search.js";
 
@@ -78,11 +78,20 @@ export function SelectionForm({ selection, problem, onEdit }) {
 }
 
 /**
- * Names the queue and every condition of a selection, and counts its messages.
+ * Names the queue and every condition of a selection, and counts its messages. It gives the form the values `counted`
+ * and `untilMillis`, which leave out the messages that arrive afterward.
  * @param {{ selection: Selection }} props
  */
 export function SelectionSummary({ selection }) {
-  const search = useSearch({ ...selection, limit: 0 });
+  return answered(useQuery("DescribeQueues", { queueName: selection.queueName }, { live: false }), ({ timeMillis }) => {
+    const until = Math.min(timeMillis + 1, Number(selection.untilMillis ?? Infinity));
+    return html`<${Counted} selection=${selection} until=${selection.msgId?.length ? selection.untilMillis : until} />`;
+  });
+}
+
+/** @param {{ selection: Selection, until?: number | string }} props */
+function Counted({ selection, until }) {
+  const search = useSearch({ ...selection, untilMillis: until, limit: 0 });
   const { queueName, msgId, state, text, selector, sourceQueue, reason, fromMillis, untilMillis } = selection;
   const facts = {
     Queue: nameText(queueName),
@@ -99,5 +108,6 @@ export function SelectionSummary({ selection }) {
   return html`
     <${Facts} of=${facts} />
     <${SearchProgress} search=${search} />
+    ${until && html`<input type="hidden" name="untilMillis" value=${until} />`}
     ${search.isComplete && html`<input type="hidden" name="counted" value=${search.matches} />`}`;
 }

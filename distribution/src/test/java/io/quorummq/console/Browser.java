@@ -327,7 +327,9 @@ public final class Browser implements AutoCloseable {
 
     /** Takes a screenshot, after waiting until the page has loaded and is no wider than the window. */
     public Browser screenshot(String name) throws IOException {
-        awaitNoText("Loading…").awaitCondition(FITS);
+        awaitNoText("Loading…")
+                .awaitCondition(FITS)
+                .awaitCondition("document.querySelector('h1, .card').matches('h1')");
         Files.write(
                 Files.createDirectories(SCREENSHOTS).resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
         return this;

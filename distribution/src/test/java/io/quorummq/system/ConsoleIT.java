@@ -239,7 +239,7 @@ final class ConsoleIT {
                 "Subscribe",
                 Map.of("topicName", "camera", "subscriptionName", "all", "protocol", "queue", "endpoint", "album"));
         logIn(follower(), OPERATOR).click("Topics").click("camera").click("Publish…");
-        browser.resize(1280, 1160)
+        browser.resize(1280, 1220)
                 .click("More options")
                 .upload("file", file)
                 .fill("replyTo", "prices")
@@ -531,6 +531,7 @@ final class ConsoleIT {
 
         browser.click("Switch to " + last.label())
                 .awaitText(first.label() + " unreachable", second.label() + " leader", "7 dead letters")
+                .resize(1280, 1200)
                 .screenshot("failover");
         browser.click("Queues")
                 .click("reminders")

@@ -192,7 +192,7 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                         "source queue failed",
                         "Redrive all matches in gone-dead: failed.",
                         "Skipped 2 messages. Cause: queue gone does not exist.")
-                .awaitCondition("!document.querySelector('.good')");
+                .awaitCondition("!document.querySelector('.outcomes .good')");
         awaitBodies("gone-dead", "one", "two");
     }
 
@@ -338,8 +338,10 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                 .awaitErrorAt("selector", "")
                 .fill("selector", "")
                 .click("Search");
-        browser.click("Discard…").awaitText("Discard every message of growing", "Selected 1 message");
-        call("SendMessage", "queueName", "growing", "msgBody", "later");
+        browser.awaitText("counted")
+                .click("Discard…")
+                .awaitText("Discard every message of growing", "Selected 1 message");
+        call("SendMessage", "queueName", "growing", "msgBody", "later", "priority", "9");
 
         browser.click("Discard").awaitText("Discarded 1 message.");
 

@@ -161,10 +161,11 @@ final class RunningMove {
                 .map(MoveTarget::of)
                 .or(() -> MoveTarget.findRemote(name, operator, remote)
                         .filter(found -> InternalQueues.of(found.name()).isEmpty()))
-                .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("targetQueue", name));
+                .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("targetQueue", operator.shown(name)));
         operator.requireOnQueue("targetQueue", name, Permission.SEND, target.destination());
         if (target.name().equals(queue.getName()) && request.change() == null) {
-            throw CmqError.PARAMETERS_ERROR.because("targetQueue", name, "a queue other than queueName");
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "targetQueue", operator.shown(name), "a queue other than queueName");
         }
         return queue;
     }

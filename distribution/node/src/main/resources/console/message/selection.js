@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
 import { count, nameText, reasonText, time } from "../format.js";
-import { html } from "../lib/preact.js";
+import { html, useRef } from "../lib/preact.js";
 import { answered, Facts } from "../parts/blocks.js";
 import { Field, Form } from "../parts/form.js";
 import { Moment } from "../parts/quantities.js";
@@ -83,8 +83,11 @@ export function SelectionForm({ selection, problem, onEdit }) {
  * @param {{ selection: Selection }} props
  */
 export function SelectionSummary({ selection }) {
+  // A failed submission refreshes the count, but must not move this time.
+  const opened = useRef(0);
   return answered(useQuery("DescribeQueues", { queueName: selection.queueName }, { live: false }), ({ timeMillis }) => {
-    const until = Math.min(timeMillis + 1, Number(selection.untilMillis ?? Infinity));
+    opened.current ||= timeMillis;
+    const until = Math.min(opened.current + 1, Number(selection.untilMillis ?? Infinity));
     return html`<${Counted} selection=${selection} until=${selection.msgId?.length ? selection.untilMillis : until} />`;
   });
 }

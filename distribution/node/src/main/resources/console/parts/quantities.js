@@ -65,7 +65,7 @@ function parse(quantity, input) {
   // Rounding removes the floating-point error of a value such as 1.1 hours.
   const value = Number((Number(digits.replaceAll(",", "")) * size).toFixed(6));
   if (!(quantity.isDecimal ? Number.isFinite(value) : Number.isSafeInteger(value))) {
-    const names = units.map(([, plural]) => plural).join(", ");
+    const names = new Intl.ListFormat("en", { type: "disjunction" }).format(units.map(([, plural]) => plural));
     const kind = quantity.isDecimal ? "number" : "whole number";
     throw new CallError(`"${input}" is not valid. Enter a ${kind}${names && ` of ${names}`}.`);
   }

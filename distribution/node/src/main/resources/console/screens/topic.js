@@ -29,7 +29,7 @@ function askToDelete({ topicName, subscriptions }) {
   const blocked = html`<p class="notice warn">Delete its ${count(subscriptions, "subscription")} first.</p>`;
   openDialog({
     title: `Delete ${nameText(topicName)}`,
-    submit: "Delete",
+    submit: subscriptions > 0 ? undefined : "Delete",
     danger: true,
     body: html`<p>This permanently deletes the topic.</p>${subscriptions > 0 ? blocked : html`<p>It has no subscriptions.</p>`}`,
     perform: async ({ call, go }) => {

@@ -343,9 +343,12 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                 .awaitText("Discard every message of growing", "Selected 1 message");
         call("SendMessage", "queueName", "growing", "msgBody", "later", "priority", "9");
 
-        browser.click("Discard").awaitText("Discarded 1 message.");
+        browser.holdResponse("DiscardMessages").click("Discard");
+awaitBodies("growing", "later");
+browser.loseResponse().awaitText("The outcome is unknown.", "Selected 0 messages");
 
-        awaitBodies("growing", "later");
+browser.click("Discard").awaitText("No message matches.");
+awaitBodies("growing", "later");
     }
 
     @Test

@@ -85,9 +85,7 @@ record ConsoleScenarios(Browser browser, SampleShopApplication shop) {
 
         browser.click("Delete topic…")
                 .awaitText("Delete its 1 subscription first.")
-                .click("Delete")
-                .awaitCondition("!!document.querySelector('dialog .bad')")
-                .click("Cancel");
+                .click("Close");
         browser.click("Subscribers").click("europe", "Delete…").click("Delete").awaitText("No subscriptions.");
         browser.click("Delete topic…").click("Delete").awaitText("Deleted weather.");
         shop.call("DeleteQueue", Map.of("queueName", "forecasts"));

@@ -234,7 +234,9 @@ final class ConsoleToolsIT extends ShardedConsoleFixture {
                                     "digest"))
                     .join();
 
+            // The entry Shards appears late, and moves the following ones.
             logIn("operator", KEY)
+                    .awaitText("Shards")
                     .click("Users")
                     .click("AKIDreader")
                     .awaitText("news mine digest", "reading-app")

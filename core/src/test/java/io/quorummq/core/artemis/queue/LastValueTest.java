@@ -221,9 +221,10 @@ final class LastValueTest {
             session.commit();
         }
         send("current", 0);
-        assumeThat(queue().getScheduledCount()).isOne();
-
         connection.close();
+        // If the value became due while the engine stops, the new engine would have nothing to replace.
+        assumeThat(Instant.now().plusSeconds(1)).isBefore(due);
+
         engine.restartAfter(due);
         connection = engine.core();
 

@@ -133,10 +133,10 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         browser.click("Delete…").click("Delete").awaitText("Deleted \"padded");
 
         assertThat(call("DescribeTopics", "searchWord", "spaced").objects("topicList"))
-                .map(topic -> (Object) topic.get("topicName"))
+                .map(topic -> topic.get("topicName"))
                 .containsExactly("spaced");
         assertThat(call("DescribeQueues", "searchWord", "padded").objects("queueList"))
-                .map(queue -> (Object) queue.get("queueName"))
+                .map(queue -> queue.get("queueName"))
                 .containsExactly("padded");
     }
 

@@ -103,7 +103,7 @@ abstract class ShardedConsoleFixture {
         await().atMost(TestCluster.PATIENCE)
                 .untilAsserted(() -> assertThat(call("BrowseMessages", "queueName", queue, "limit", "100")
                                 .objects("msgList"))
-                        .map(message -> (Object) message.get("body"))
+                        .map(message -> message.get("body"))
                         .containsExactlyInAnyOrder((Object[]) bodies));
     }
 

@@ -51,9 +51,15 @@ final class PageSummaryFiles {
                 return current.mayHaveAny(ids);
             }
         }
-        var range = idRanges.getOrDefault(page, _ -> true);
-        return ids.stream().anyMatch(range::test)
-                && read(page).map(summary -> summary.mayHaveAny(ids)).orElse(true);
+        // Reading a summary notes its range, which is quicker to test than its hashes.
+        return isInRange(page, ids)
+                && read(page)
+                        .map(summary -> isInRange(page, ids) && summary.mayHaveAny(ids))
+                        .orElse(true);
+    }
+
+    private boolean isInRange(long page, Set<Long> ids) {
+        return ids.stream().anyMatch(idRanges.getOrDefault(page, _ -> true)::test);
     }
 
     /** Continues a summary of the page that an earlier engine was writing, unless that page has grown since it was read. */

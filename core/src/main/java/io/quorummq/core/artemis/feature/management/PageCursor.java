@@ -27,6 +27,7 @@ final class PageCursor {
     /** Deliveries wait for the same executor. */
     private static final int PORTION_MESSAGES = 1000;
 
+    private static final int PORTION_SKIPPED_PAGES = 50;
     private static final long PORTION_BYTES = 1 << 20;
 
     private final Queue queue;
@@ -83,7 +84,13 @@ final class PageCursor {
             at(store.getFirstPage(), 0);
         }
         var refs = new ArrayList<PagedReference>();
-        var read = store == null || isAtEnd() || !isWanted(store) ? null : store.usePage(page, true, false);
+        for (var skipped = 0; store != null && !isAtEnd() && !isWanted(store); skipped++) {
+            at(page + 1, 0);
+            if (skipped == PORTION_SKIPPED_PAGES) {
+                return refs;
+            }
+        }
+        var read = store == null || isAtEnd() ? null : store.usePage(page, true, false);
         if (store == null || read == null) {
             at(page + 1, 0);
             return refs;

@@ -3,7 +3,7 @@
 // The responses that the console reads. The manual's pages on the management API and the CMQ API specify them.
 
 type Flag = 0 | 1;
-type Permission = "send" | "browse" | "consume" | "trace" | "change" | "delete" | "manage";
+type Permission = "send" | "browse" | "consume" | "redrive" | "trace" | "change" | "delete" | "manage";
 
 interface Guarded {
   allowed?: Permission[];

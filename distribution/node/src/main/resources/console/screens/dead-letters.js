@@ -25,7 +25,8 @@ function buttons(group) {
   return (
     sourceQueue &&
     reason &&
-    html`<${MoveButtons} queue=${group} selection=${{ queueName, sourceQueue, reason, state: "visible" }} areDead />`
+    html`<${MoveButtons} queue=${group} selection=${{ queueName, sourceQueue, reason, state: "visible" }}
+      areDead=${may(group, "redrive")} />`
   );
 }
 

@@ -344,11 +344,11 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         call("SendMessage", "queueName", "growing", "msgBody", "later", "priority", "9");
 
         browser.holdResponse("DiscardMessages").click("Discard");
-awaitBodies("growing", "later");
-browser.loseResponse().awaitText("The outcome is unknown.", "Selected 0 messages");
+        awaitBodies("growing", "later");
+        browser.loseResponse().awaitText("The outcome is unknown.", "Selected 0 messages");
 
-browser.click("Discard").awaitText("No message matches.");
-awaitBodies("growing", "later");
+        browser.click("Discard").awaitText("No message matches.");
+        awaitBodies("growing", "later");
     }
 
     @Test
@@ -373,5 +373,8 @@ awaitBodies("growing", "later");
                 .clickFirst("body", "button")
                 .awaitText("Discard…")
                 .awaitNoText("Edit");
+
+        run("credential set taker --consume taken-dead --send elsewhere");
+        logIn("taker", KEY).click("Dead letters").awaitText("Move…").awaitNoText("Redrive…");
     }
 }

@@ -39,6 +39,16 @@ final class AllowedMember {
         return add(row, caller -> words(caller.onQueue(queue), caller));
     }
 
+    ResponseBuilder ofDeadLetters(ResponseBuilder row, String queue, String source) {
+        return add(row, caller -> {
+            var words = words(caller.onQueue(queue), caller);
+            if (words.contains(CONSUME) && caller.mayRedriveTo(source)) {
+                words.add("redrive");
+            }
+            return words;
+        });
+    }
+
     ResponseBuilder ofTopic(ResponseBuilder row, String topic) {
         return add(row, caller -> words(caller.onTopic(topic), caller));
     }

@@ -29,7 +29,10 @@ public final class DescribeDeadLetters implements Action {
                                         .map(after -> Page.following(after, all.groups(), DescribeDeadLetters::key))
                                         .orElse(all.groups()),
                                 DescribeDeadLetters::searchText,
-                                group -> allowed.ofQueue(members(group), group.queue()))
+                                group -> allowed.ofDeadLetters(
+                                        members(group),
+                                        group.queue(),
+                                        group.cause().sourceQueue()))
                         .put(
                                 "msgCount",
                                 all.groups().stream()

@@ -14,6 +14,9 @@ public interface CallerRights {
 
     Set<Permission> onTopic(String topic);
 
+    /** Returns false if the caller may not send to this source of dead letters. That is unknown for a queue of another shard. */
+    boolean mayRedriveTo(String source);
+
     boolean mayCancel(String moveId);
 
     /** Returns whether the caller may close the clients of other users. */

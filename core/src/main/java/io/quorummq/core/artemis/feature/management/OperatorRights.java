@@ -41,6 +41,13 @@ record OperatorRights(OperatorAccess operator, Function<String, Optional<SimpleS
     }
 
     @Override
+    public boolean mayRedriveTo(String source) {
+        return operator.findOrigin(addressOf(source))
+                .map(queue -> operator.allows(Permission.SEND, queue))
+                .orElse(true);
+    }
+
+    @Override
     public boolean mayCancel(String moveId) {
         return moveSources
                 .apply(moveId)

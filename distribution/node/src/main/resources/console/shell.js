@@ -93,11 +93,9 @@ export function Shell({ firstSession, onLogOut }) {
     </header>
     <main ref=${main} tabindex="-1">
       <${ClusterNotice} cluster=${cluster} />
-      <div class="contents" key=${place + session.user}>
+      <div class="stack" key=${place + session.user}>
         <${SessionContext.Provider} value=${session}>
-          <div class="stack">
-            <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant} />
-          </div>
+          <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant} />
         <//>
         <${DialogHost} />
       </div>

@@ -93,9 +93,7 @@ export function PropertyRows({ initial = [] }) {
     add.current.focus();
   };
   return html`
-    <div class="stack">
-      ${ids.map((id) => html`<${Row} key=${id} id=${id} initial=${initial[id - 1]} onRemove=${() => remove(id)} />`)}
-    </div>
+    ${ids.map((id) => html`<${Row} key=${id} id=${id} initial=${initial[id - 1]} onRemove=${() => remove(id)} />`)}
     <div class="row">
       <button type="button" ref=${add} onClick=${() => setIds([...ids, Math.max(initial.length, ...ids) + 1])}>
         Add property

@@ -52,13 +52,10 @@ export function answered({ data, error }, view) {
   // An unreachable node is reported only once, at the top of the screen.
   const isTold = error?.status === 0 && data;
   const incomplete = html`<p class="notice warn" role="alert">A shard is unavailable, so this data is incomplete.</p>`;
-  // Without an element of their own, this Preact can misplace the neighbors of parts that come and go.
   return html`
-    <div class="contents">
-      <${Problem} error=${!isTold && error} />
-      ${data && Object.hasOwn(data, "unavailableShards") && incomplete}
-      ${data ? view(data) : !error && html`<p class="empty">Loading…</p>`}
-    </div>`;
+    <${Problem} error=${!isTold && error} />
+    ${data && Object.hasOwn(data, "unavailableShards") && incomplete}
+    ${data ? view(data) : !error && html`<p class="empty">Loading…</p>`}`;
 }
 
 /**

@@ -86,7 +86,7 @@ export function Overview({ cluster, session, tenant }) {
   return html`
     <${Heading} title="Overview" about=${about} />
     ${answered(cluster, (status) => html`<${Attention} status=${status} session=${session} tenant=${tenant} />`)}
-    <div class="contents">${!overview.error && backlogs}</div>
+    ${!overview.error && backlogs}
     ${answered(overview, (counts) => html`<${Activity} counts=${counts} />`)}
     <div class="columns">
       ${status && nodesOf(status).map((node) => nodeCard(node, status, session))}

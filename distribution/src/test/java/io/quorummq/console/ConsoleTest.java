@@ -99,7 +99,14 @@ final class ConsoleTest {
 
     @Test
     void servesPageWithoutLoginAndWithStrictContentSecurityPolicy() throws Exception {
-        for (var file : List.of("", "app.js", "lib/preact.js", "lib/uplot.js", "lib/uplot.css")) {
+        for (var file : List.of(
+                "",
+                "app.js",
+                "lib/preact-core.js",
+                "lib/preact-hooks.js",
+                "lib/htm.js",
+                "lib/uplot.js",
+                "lib/uplot.css")) {
             var answer = stranger.get("/console/" + file);
             assertThat(answer.statusCode()).as(file).isEqualTo(200);
             assertThat(header(answer, "Content-Security-Policy"))

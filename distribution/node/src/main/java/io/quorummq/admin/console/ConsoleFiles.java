@@ -10,11 +10,19 @@ import java.util.regex.Pattern;
 /** Loads the console's static files from the class path. */
 final class ConsoleFiles {
     private static final Pattern OWN = Pattern.compile("([a-z]+/)?[a-z-]+\\.(html|js|css|svg)");
+    private static final String PREACT = "/META-INF/resources/webjars/preact/10.28.0/";
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
     private static final Map<String, String> LIBRARIES = Map.of(
-            "lib/preact.js", "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
-            "lib/uplot.js", UPLOT + "uPlot.esm.js",
-            "lib/uplot.css", UPLOT + "uPlot.min.css");
+            "lib/preact-core.js",
+            PREACT + "dist/preact.umd.js",
+            "lib/preact-hooks.js",
+            PREACT + "hooks/dist/hooks.umd.js",
+            "lib/htm.js",
+            "/META-INF/resources/_static/htm/3.1.1/dist/htm.module.js",
+            "lib/uplot.js",
+            UPLOT + "uPlot.esm.js",
+            "lib/uplot.css",
+            UPLOT + "uPlot.min.css");
 
     private ConsoleFiles() {}
 

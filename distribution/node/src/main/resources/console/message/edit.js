@@ -5,7 +5,7 @@ import { bytes, nameText } from "../format.js";
 import { html } from "../lib/preact.js";
 import { answered } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { Field } from "../parts/form.js";
+import { Awaits, Field } from "../parts/form.js";
 import { useQuery } from "../query.js";
 import { fileBody } from "./body.js";
 import { follow } from "./moves.js";
@@ -19,21 +19,24 @@ const TEXT_BYTES_MAX = 256 * 1024;
  * @param {{ queueName: string, msgId: string }} props
  */
 function BodyInput({ queueName, msgId }) {
-  return answered(
-    useQuery("ReadMessageBody", { queueName, msgId }, { live: false }),
-    ({ size, bodyEncoding, data }) => {
-      if (bodyEncoding === "base64") {
-        return html`<${Field} label="File as new body" name="file" type="file" hint="Without a file, the body stays." />`;
-      }
-      if (bodyEncoding === "other" || size > TEXT_BYTES_MAX) {
-        return html`<p class="notice">The console can change only binary bodies, and texts of up to ${bytes(TEXT_BYTES_MAX)}.</p>`;
-      }
-      const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(Uint8Array.fromBase64(data));
-      // A text area turns every line end into a line feed.
-      const parse = (/** @type {string} */ typed) => (text.includes("\r\n") ? typed.replace(/\r?\n/g, "\r\n") : typed);
-      return html`<${Field} label="Body" name="msgBody" as="textarea" rows="10" initial=${text} parse=${parse} />`;
-    },
-  );
+  const query = useQuery("ReadMessageBody", { queueName, msgId }, { live: false });
+  if (query.error?.status === 404) {
+    return html`
+      <p class="notice warn">The message has left the queue. If you have just saved it, look for its edited copy.</p>
+      <${Awaits} />`;
+  }
+  return answered(query, ({ size, bodyEncoding, data }) => {
+    if (bodyEncoding === "base64") {
+      return html`<${Field} label="File as new body" name="file" type="file" hint="Without a file, the body stays." />`;
+    }
+    if (bodyEncoding === "other" || size > TEXT_BYTES_MAX) {
+      return html`<p class="notice">The console can change only binary bodies, and texts of up to ${bytes(TEXT_BYTES_MAX)}.</p>`;
+    }
+    const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(Uint8Array.fromBase64(data));
+    // A text area turns every line end into a line feed.
+    const parse = (/** @type {string} */ typed) => (text.includes("\r\n") ? typed.replace(/\r?\n/g, "\r\n") : typed);
+    return html`<${Field} label="Body" name="msgBody" as="textarea" rows="10" initial=${text} parse=${parse} />`;
+  });
 }
 
 /**

@@ -5,7 +5,7 @@ import { bytes, count, nameText, number } from "../format.js";
 import { html } from "../lib/preact.js";
 import { openDialog } from "../parts/dialog.js";
 import { Field } from "../parts/form.js";
-import { SelectionSummary } from "./selection.js";
+import { SelectionSummary, shownOf } from "./selection.js";
 
 /** @import { Selection } from "./selection.js" */
 
@@ -52,15 +52,13 @@ export function askToExport(selection) {
       <${SelectionSummary} selection=${selection} />
       <p>The messages stay in the queue. The file has one line of JSON for each.</p>`,
     perform: async (task) => {
+      const shown = shownOf(task.values);
       let exported = 0;
       /** @returns {AsyncIterable<[BlobPart, string]>} */
       async function* pages() {
         let cursor = "";
         do {
-          const page = await patiently(
-            () => task.call("ExportMessages", { ...selection, ...task.values, cursor }),
-            task.progress,
-          );
+          const page = await patiently(() => task.call("ExportMessages", { ...shown, cursor }), task.progress);
           exported += page.matches;
           cursor = page.nextCursor;
           yield [

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { CallError, call, errorOf, may, patiently, pause, sentence } from "../api.js";
+import { call, errorOf, may, patiently, pause, sentence } from "../api.js";
 import { count, nameText, number, time } from "../format.js";
 import { html, useEffect, useRef } from "../lib/preact.js";
 import { badge, Card, opener, queueLink } from "../parts/blocks.js";
@@ -11,7 +11,7 @@ import { MESSAGES, quantityFields } from "../parts/quantities.js";
 import { actions, figures, table } from "../parts/table.js";
 import { refresh, useQuery } from "../query.js";
 import { useSession } from "../session.js";
-import { SelectionSummary, scopeOf } from "./selection.js";
+import { SelectionSummary, scopeOf, shownOf } from "./selection.js";
 
 /** @import { Selection } from "./selection.js" */
 
@@ -42,7 +42,7 @@ function outcomeOf({ kind, state, moved, skipped, problem }, expected = 0, past 
     state === "cancelled" && "It was stopped, and the other messages stay.",
     state === "failed" && "It failed, and the other messages stay.",
     skipped > 0 && `Skipped ${count(skipped, "message")}.`,
-    gone > 0 && `${count(gone, "message")} had already left the queue.`,
+    gone > 0 && `${count(gone, "message")} had left the queue or the selection.`,
     problem && `Cause: ${sentence(problem)}`,
   ].filter(Boolean);
   const text = [`${past} ${count(moved, "message")}.`, ...troubles].join(" ");
@@ -110,20 +110,9 @@ function askToMove(kind, selection) {
       ${ids.length !== 1 && html`<div class="pairs">${quantityFields(LIMITS)}</div>`}`,
     perform: async (task) => {
       const action = kind === "discard" ? "DiscardMessages" : "MoveMessages";
-      const { counted, maxMessages, untilMillis } = task.values;
-      if (counted === "0") {
-        throw new CallError("No message matches.");
-      }
-      // A message that has changed its state since the count must not make the move larger either.
-      const most = Math.min(...[counted, maxMessages].filter(Boolean).map(Number));
-      const move = await task.call(action, {
-        ...selection,
-        ...task.edits,
-        untilMillis,
-        maxMessages: most < Infinity ? most : undefined,
-      });
-      const isByIdAlone = Object.keys(selection).length === 2 && !task.edits.maxMessages;
-      return follow(task, move, { expected: isByIdAlone ? ids.length : 0 });
+      const shown = shownOf(task.values);
+      const move = await task.call(action, { ...shown, ...task.edits });
+      return follow(task, move, { expected: task.edits.maxMessages ? 0 : shown.msgId?.length });
     },
   });
 }

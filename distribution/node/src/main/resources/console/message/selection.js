@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
+import { CallError } from "../api.js";
 import { count, nameText, reasonText, time } from "../format.js";
 import { html, useRef } from "../lib/preact.js";
 import { answered, Facts } from "../parts/blocks.js";
-import { Field, Form } from "../parts/form.js";
+import { Awaits, Field, Form } from "../parts/form.js";
 import { Moment } from "../parts/quantities.js";
 import { refresh, useQuery } from "../query.js";
 import { refine } from "../route.js";
@@ -14,6 +15,7 @@ import { SearchProgress, useSearch } from "./search.js";
  *   sourceQueue?: string, reason?: string, fromMillis?: string, untilMillis?: string }} Selection
  */
 
+const IDS_MAX = 100;
 const STATES = ["all", "visible", "leased", "backing-off", "delayed"];
 const LABELS = {
   text: "Text in the body",
@@ -78,24 +80,17 @@ export function SelectionForm({ selection, problem, onEdit }) {
 }
 
 /**
- * Names the queue and every condition of a selection, and counts its messages. It gives the form the values `counted`
- * and `untilMillis`, which leave out the messages that arrive afterward.
+ * Names the queue and every condition of a selection, and counts its messages. `shownOf` reads the result from the form.
  * @param {{ selection: Selection }} props
  */
 export function SelectionSummary({ selection }) {
+  const query = useQuery("DescribeQueues", { queueName: selection.queueName }, { live: false });
   // A failed submission refreshes the count, but must not move this time.
   const opened = useRef(0);
-  return answered(useQuery("DescribeQueues", { queueName: selection.queueName }, { live: false }), ({ timeMillis }) => {
-    opened.current ||= timeMillis;
-    const until = Math.min(opened.current + 1, Number(selection.untilMillis ?? Infinity));
-    return html`<${Counted} selection=${selection} until=${selection.msgId?.length ? selection.untilMillis : until} />`;
-  });
-}
-
-/** @param {{ selection: Selection, until?: number | string }} props */
-function Counted({ selection, until }) {
-  const search = useSearch({ ...selection, untilMillis: until, limit: 0 });
-  const { queueName, msgId, state, text, selector, sourceQueue, reason, fromMillis, untilMillis } = selection;
+  opened.current ||= query.data?.timeMillis ?? 0;
+  const untilMillis = `${Math.min(opened.current + 1, Number(selection.untilMillis ?? Infinity))}`;
+  const bounded = selection.msgId?.length ? selection : { ...selection, untilMillis };
+  const { queueName, msgId, state, text, selector, sourceQueue, reason, fromMillis } = selection;
   const facts = {
     Queue: nameText(queueName),
     [LABELS.msgId]: msgId?.join(", ") || undefined,
@@ -104,13 +99,57 @@ function Counted({ selection, until }) {
     [LABELS.sourceQueue]: sourceQueue,
     [LABELS.reason]: reasonText(reason),
     [LABELS.fromMillis]: fromMillis && time(Number(fromMillis)),
-    [LABELS.untilMillis]: untilMillis && time(Number(untilMillis)),
+    [LABELS.untilMillis]: selection.untilMillis && time(Number(selection.untilMillis)),
     [LABELS.state]: state === "all" ? "all, including leased and delayed" : state,
-    Selected: html`<b>${!search.isComplete && "at least "}${count(search.matches, "message")}</b>`,
   };
   return html`
     <${Facts} of=${facts} />
-    <${SearchProgress} search=${search} />
-    ${until && html`<input type="hidden" name="untilMillis" value=${until} />`}
-    ${search.isComplete && html`<input type="hidden" name="counted" value=${search.matches} />`}`;
+    <${Awaits} data=${query.data} />
+    ${answered(query, () => html`<${Matches} selection=${bounded} />`)}`;
+}
+
+/**
+ * Narrows a selection to the IDs of its matches if they fit into a request, so that no other message can take the place
+ * of one.
+ * @param {{ selection: Selection }} props
+ */
+function Matches({ selection }) {
+  const search = useSearch({ ...selection, limit: IDS_MAX, bodyLength: 0 });
+  if (search.isComplete && search.hasMore) {
+    return html`<${ManyMatches} selection=${selection} />`;
+  }
+  const msgId = search.messages.map((message) => message.msgId);
+  return html`
+    ${countOf(search)}
+    <${Awaits} data=${search.isComplete} />
+    ${msgId.length > 0 && html`<input type="hidden" name="shown" value=${JSON.stringify({ ...selection, msgId })} />`}`;
+}
+
+/** @param {{ selection: Selection }} props */
+function ManyMatches({ selection }) {
+  const search = useSearch({ ...selection, limit: 0 });
+  const drifts = selection.state && selection.state !== "all";
+  return html`
+    ${countOf(search)}
+    ${drifts && html`<p class="notice warn">Messages that become ${selection.state} in the meantime are taken too.</p>`}
+    <input type="hidden" name="shown" value=${JSON.stringify(selection)} />`;
+}
+
+/** @param {ReturnType<typeof useSearch>} search */
+function countOf(search) {
+  return html`
+    <p>Selected <b>${!search.isComplete && "at least "}${count(search.matches, "message")}</b></p>
+    <${SearchProgress} search=${search} />`;
+}
+
+/**
+ * Returns the selection of the messages that a form's summary has counted.
+ * @param {Texts} values
+ * @returns {Selection}
+ */
+export function shownOf({ shown }) {
+  if (!shown) {
+    throw new CallError("No message matches.");
+  }
+  return JSON.parse(shown);
 }

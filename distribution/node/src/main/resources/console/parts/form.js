@@ -113,6 +113,14 @@ export function Revision({ of }) {
 }
 
 /**
+ * Keeps a form from being submitted until it shows what it applies to.
+ * @param {{ data: unknown }} props
+ */
+export function Awaits({ data }) {
+  return !data && html`<input type="hidden" name="isWaiting" value="1" />`;
+}
+
+/**
  * Converts a form's edits to the parameters of a change, in which an emptied input is "none".
  * @param {Texts} edits
  * @returns {Texts}
@@ -134,6 +142,9 @@ export function requireEdits(edits) {
  */
 function read(form, entries) {
   const values = /** @type {Texts} */ (Object.fromEntries(new FormData(form)));
+  if (values.isWaiting) {
+    throw new CallError("Nothing was done, because the dialog cannot show what this applies to at the moment.");
+  }
   /** @type {Texts} */
   const edits = {};
   for (const { input, read, isEdited } of entries) {

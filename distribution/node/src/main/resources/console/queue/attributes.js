@@ -193,7 +193,7 @@ function AckTimeout({ queue }) {
 export function Attributes({ queue }) {
   const policy = queue.effectiveRetryPolicy;
   const definition = {
-    Address: queue.address,
+    "Address within the tenant": queue.address,
     Durable: ["no", "yes"][queue.durable],
     Filter: queue.filter,
     "Last-value key": queue.lastValueKey,

@@ -7,7 +7,7 @@ import { askToImport } from "../message/files.js";
 import { askToSend } from "../message/send.js";
 import { answered, Facts, opener } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { Revision } from "../parts/form.js";
+import { Awaits, Revision } from "../parts/form.js";
 import { Moment } from "../parts/quantities.js";
 import { useQuery } from "../query.js";
 import { link } from "../route.js";
@@ -28,7 +28,8 @@ function listed(names, total = names.length) {
  * @param {{ queueName: string, isDeletion?: boolean }} props
  */
 function Losses({ queueName, isDeletion }) {
-  return answered(useQuery("DescribeQueues", { queueName, withDependents: 1 }), ({ queueList: [queue] }) => {
+  const query = useQuery("DescribeQueues", { queueName, withDependents: 1 });
+  const losses = answered(query, ({ queueList: [queue] }) => {
     if (!queue) {
       return html`<p class="notice warn">The queue no longer exists.</p>`;
     }
@@ -46,6 +47,7 @@ function Losses({ queueName, isDeletion }) {
     const blocked = html`<div class="notice warn">It cannot be deleted while it is the dead-letter queue of:${sources}</div>`;
     return html`<${Facts} of=${facts} />${isDeletion && sources && blocked}`;
   });
+  return html`${losses}<${Awaits} data=${query.data} />`;
 }
 
 /**

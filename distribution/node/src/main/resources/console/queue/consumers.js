@@ -19,7 +19,7 @@ function askToClose(queueName, { consumerId, user, remoteAddress, held }) {
     title: `Close the consumer of ${user} from ${remoteAddress}`,
     submit: "Close consumer",
     danger: true,
-    body: html`<p>${count(held, "unacknowledged message")} of ${nameText(queueName)} will be redelivered. Except for most AMQP consumers, this closes the client's whole connection. The client may reconnect.</p>`,
+    body: html`<p>It holds ${count(held, "unacknowledged message")} of ${nameText(queueName)}. Those that were not purged will be redelivered. Except for most AMQP consumers, this closes the client's whole connection. The client may reconnect.</p>`,
     perform: async ({ call }) => {
       const { connectionClosed } = await call("CloseConsumer", { queueName, consumerId });
       return connectionClosed ? "Closed the consumer and its connection." : "Closed the consumer.";

@@ -377,4 +377,28 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         run("credential set taker --consume taken-dead --send elsewhere");
         logIn("taker", KEY).click("Dead letters").awaitText("Move…").awaitNoText("Redrive…");
     }
+
+    @Test
+    void discardWaitsForItsCountAndSparesAMessageWhoseLeaseEnds() {
+        createQueue("swapped", "good", "poison");
+        var lease =
+                call("ReceiveMessage", "queueName", "swapped", "pollingWaitSeconds", "20", "visibilityTimeout", "600");
+        showQueue("swapped")
+                .click("Messages")
+                .choose("visible")
+                .click("Search")
+                .awaitNoText("good")
+                .awaitText("poison");
+
+        browser.holdResponse("BrowseMessages")
+                .click("Discard…")
+                .click("Discard")
+                .awaitText("Nothing was done");
+        browser.releaseResponse().awaitText("Selected 1 message");
+        call("ReleaseMessage", "queueName", "swapped", "receiptHandle", lease.text("receiptHandle"));
+        awaitBodies("swapped", "good", "poison");
+        browser.click("Discard").awaitText("Discarded 1 message.");
+
+        awaitBodies("swapped", "good");
+    }
 }

@@ -95,8 +95,9 @@ export async function follow({ call, detach, progress }, started, { expected, pa
 /**
  * @param {Move["kind"]} kind
  * @param {Selection} selection
+  * @param {() => void} [onStart]
  */
-function askToMove(kind, selection) {
+function askToMove(kind, selection, onStart) {
   const { verb, effect } = KINDS[kind];
   const ids = selection.msgId ?? [];
   openDialog({
@@ -112,22 +113,37 @@ function askToMove(kind, selection) {
       const action = kind === "discard" ? "DiscardMessages" : "MoveMessages";
       const shown = shownOf(task.values);
       const move = await task.call(action, { ...shown, ...task.edits });
-      return follow(task, move, { expected: task.edits.maxMessages ? 0 : shown.msgId?.length });
+      onStart?.();
+return follow(task, move, { expected: task.edits.maxMessages ? 0 : shown.msgId?.length });
     },
   });
 }
 
 /**
- * The buttons that take the selected messages out of a queue.
- * @param {{ queue: Guarded, selection: Selection, areDead: boolean }} props
+ * Returns whether some of these messages are dead letters that the user may return to their source queues.
+ * @param {string} queueName
+ * @param {Message[]} messages
  */
-export function MoveButtons({ queue, selection, areDead }) {
+export function useMayRedrive(queueName, messages) {
+  const { maySend } = useSession();
+  const sources = messages.flatMap((message) => message.sourceQueue || []);
+  const parameters = { searchWord: queueName, limit: 1000 };
+  const { data } = useQuery("DescribeDeadLetters", parameters, { live: false, enabled: sources.length > 0 });
+  const denied = data?.groupList.filter((group) => group.queueName === queueName && !may(group, "redrive")) ?? [];
+  return maySend && sources.some((source) => !denied.some((group) => group.sourceQueue === source));
+}
+
+/**
+ * The buttons that take the selected messages out of a queue.
+ * @param {{ queue: Guarded, selection: Selection, mayRedrive: boolean, onStart?: () => void }} props
+ */
+export function MoveButtons({ queue, selection, mayRedrive, onStart }) {
   const { maySend } = useSession();
   return (
     may(queue, "consume") && [
-      maySend && areDead && opener("Redrive", () => askToMove("redrive", selection)),
-      maySend && opener("Move", () => askToMove("move", selection)),
-      opener("Discard", () => askToMove("discard", selection), "danger"),
+      maySend && mayRedrive && opener("Redrive", () => askToMove("redrive", selection, onStart)),
+      maySend && opener("Move", () => askToMove("move", selection, onStart)),
+      opener("Discard", () => askToMove("discard", selection, onStart), "danger"),
     ]
   );
 }

@@ -15,7 +15,7 @@ import { SearchProgress, useSearch } from "./search.js";
  *   sourceQueue?: string, reason?: string, fromMillis?: string, untilMillis?: string }} Selection
  */
 
-const IDS_MAX = 100;
+export const IDS_MAX = 100;
 const STATES = ["all", "visible", "leased", "backing-off", "delayed"];
 const LABELS = {
   text: "Text in the body",
@@ -129,8 +129,10 @@ function Matches({ selection }) {
 function ManyMatches({ selection }) {
   const search = useSearch({ ...selection, limit: 0 });
   const drifts = selection.state && selection.state !== "all";
-  return html`
-    ${countOf(search)}
+// The user may stop a long count, and then confirms a lower bound.
+return html`
+    ${countOf({ ...search, matches: search.isComplete ? search.matches : Math.max(IDS_MAX, search.matches) })}
+    <${Awaits} data=${!search.isRunning && !search.error} />
     ${drifts && html`<p class="notice warn">Messages that become ${selection.state} in the meantime are taken too.</p>`}
     <input type="hidden" name="shown" value=${JSON.stringify(selection)} />`;
 }

@@ -7,11 +7,11 @@ import { badge, Facts, opener } from "../parts/blocks.js";
 import { Dialog } from "../parts/dialog.js";
 import { figures, table } from "../parts/table.js";
 import { refine } from "../route.js";
-import { useSession } from "../session.js";
+
 import { Body } from "./body.js";
 import { delayButtons } from "./delays.js";
 import { askToEdit } from "./edit.js";
-import { MoveButtons } from "./moves.js";
+import { MoveButtons, useMayRedrive } from "./moves.js";
 import { SearchProgress, useSearch } from "./search.js";
 
 const BODY_LENGTH_MAX = 65_536;
@@ -96,14 +96,14 @@ export function MessageDetails({ message, queueName }) {
 
 /** @param {{ queue: QueueRow, message: Message }} props */
 function Buttons({ queue, message }) {
-  const { maySend } = useSession();
+  const mayRedrive = useMayRedrive(queue.queueName, [message]);
   const { queueName } = queue;
   const isDead = Boolean(message.sourceQueue);
   return html`
     <div class="row end">
-      ${(isDead ? maySend : may(queue, "send")) && opener(isDead ? "Edit and redrive" : "Edit", () => askToEdit(queueName, message))}
+      ${(isDead ? mayRedrive : may(queue, "send")) && opener(isDead ? "Edit and redrive" : "Edit", () => askToEdit(queueName, message))}
       ${message.state === "delayed" && delayButtons(queueName, message)}
-      <${MoveButtons} queue=${queue} selection=${{ queueName, msgId: [message.msgId] }} areDead=${isDead} />
+      <${MoveButtons} queue=${queue} selection=${{ queueName, msgId: [message.msgId] }} mayRedrive=${mayRedrive} />
     </div>`;
 }
 

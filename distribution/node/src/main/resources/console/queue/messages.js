@@ -3,13 +3,13 @@
 import { bytes, count, reasonText, time } from "../format.js";
 import { html, useState } from "../lib/preact.js";
 import { askToExport } from "../message/files.js";
-import { MoveButtons, Moves } from "../message/moves.js";
+import { MoveButtons, Moves, useMayRedrive } from "../message/moves.js";
 import { SearchProgress, useSearch } from "../message/search.js";
-import { SelectionForm, selectionOf } from "../message/selection.js";
+import { IDS_MAX, SelectionForm, selectionOf } from "../message/selection.js";
 import { MessageDialog, PREVIEW, receiveCountOf } from "../message/view.js";
 import { badge, Card, opener } from "../parts/blocks.js";
 import { figures, table } from "../parts/table.js";
-import { refine, refined, useWindowEvent } from "../route.js";
+import { refine, refined } from "../route.js";
 
 /** @import { Selection } from "../message/selection.js" */
 
@@ -49,14 +49,15 @@ function columnsOf(areDead) {
 }
 
 /**
- * Ticks stay when the user turns the page, and end with a refresh, after which their messages may be gone.
+ * Ticks stay until their messages are moved, because without them the buttons apply to every match.
  * @param {{ queue: QueueRow, selection: Selection, cursor?: string, search: ReturnType<typeof useSearch>, isStale: boolean }} props
  */
 function Results({ queue, selection, cursor, search, isStale }) {
   const { messages, isComplete, hasMore, nextCursor } = search;
   const [ticked, setTicked] = useState(/** @type {string[]} */ ([]));
   const ids = messages.map((message) => message.msgId);
-  useWindowEvent("refresh", () => setTicked([]));
+  const untick = () => setTicked([]);
+const mayRedrive = useMayRedrive(queue.queueName, messages);
   /** @type {(label: string, these: string[]) => View} */
   const box = (label, these) => {
     const isTicked = these.every((id) => ticked.includes(id));
@@ -68,13 +69,16 @@ function Results({ queue, selection, cursor, search, isStale }) {
   const ticks = { head: box("Select this page", ids), cell: (row) => box(`Select ${row.msgId}`, [row.msgId]) };
   const areDead = messages.some((message) => message.sourceQueue);
   const chosen = ticked.length > 0 ? { queueName: queue.queueName, msgId: ticked } : selection;
-  const buttons = html`
+  const actions = html`
+    ${opener("Export", () => askToExport(chosen))}
+    <${MoveButtons} queue=${queue} selection=${chosen} mayRedrive=${mayRedrive} onStart=${untick} />`;
+const buttons = html`
     <div class="row end">
+      ${ticked.length > 0 && html`<button class="plain link" onClick=${untick}>Untick all</button>`}
       <span class="muted">${ticked.length > 0 ? count(ticked.length, "selected message") : "Every match in the queue"}:</span>
-      ${opener("Export", () => askToExport(chosen))}
-      <${MoveButtons} queue=${queue} selection=${chosen} areDead=${areDead} />
+      ${ticked.length > IDS_MAX ? html`<b>Tick at most ${IDS_MAX}, or search for the messages instead.</b>` : actions}
     </div>`;
-  const empty = cursor ? "No further message matches." : "No message matches.";
+const empty = cursor ? "No further message matches." : "No message matches.";
   return html`
     ${search.error?.status !== 400 && html`<${SearchProgress} search=${search} />`}
     ${isStale ? html`<p class="muted">Press Search to apply your conditions.</p>` : messages.length > 0 && buttons}

@@ -26,7 +26,7 @@ function buttons(group) {
     sourceQueue &&
     reason &&
     html`<${MoveButtons} queue=${group} selection=${{ queueName, sourceQueue, reason, state: "visible" }}
-      areDead=${may(group, "redrive")} />`
+      mayRedrive=${may(group, "redrive")} />`
   );
 }
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -376,6 +378,7 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
         run("credential set taker --consume taken-dead --send elsewhere");
         logIn("taker", KEY).click("Dead letters").awaitText("Move…").awaitNoText("Redrive…");
+browser.click("Browse 1").awaitText("Export…").awaitNoText("Redrive…");
     }
 
     @Test
@@ -391,9 +394,7 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                 .awaitText("poison");
 
         browser.holdResponse("BrowseMessages")
-                .click("Discard…")
-                .click("Discard")
-                .awaitText("Nothing was done");
+                .click("Discard…").fill("rate", "10").press(Keys.ENTER).awaitText("Nothing was done");
         browser.releaseResponse().awaitText("Selected 1 message");
         call("ReleaseMessage", "queueName", "swapped", "receiptHandle", lease.text("receiptHandle"));
         awaitBodies("swapped", "good", "poison");
@@ -401,4 +402,17 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
         awaitBodies("swapped", "good");
     }
+
+
+    @Test
+    void ticksOutlastAnExportAndAreAllThatIsDiscarded(@TempDir Path directory) {
+        createQueue("ticked", "kept", "saved");
+        showQueue("ticked").downloadTo(directory).click("Messages").clickFirst("saved", "input");
+
+        browser.click("Export…").awaitText("Selected 1 message").click("Export").awaitText("Exported 1 message.");
+        browser.click("Discard…").awaitText("Selected 1 message").click("Discard").awaitText("Every match in the queue");
+
+        awaitBodies("ticked", "kept");
+    }
+
 }

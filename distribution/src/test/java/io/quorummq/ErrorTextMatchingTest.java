@@ -42,9 +42,12 @@ final class ErrorTextMatchingTest {
             Map.entry("SingleLineEventFactory", 1),
             // Escaping, masking or translating words, which decides nothing.
             Map.entry("ActionErrors", 1),
+            Map.entry("ConsoleUserHandler", 1),
             Map.entry("ErrorFrames", 1),
+            Map.entry("ErrorSummary", 1),
             Map.entry("JaasDirectory", 1),
-            // Not a sentence: CMQ's module code, the state "ok", and a client's parameter.
+            // Not a sentence: a numeric range, CMQ's module code, the state "ok", and a client's parameter.
+            Map.entry("ActionFailure", 1),
             Map.entry("CmqErrorResponseException", 1),
             Map.entry("LeaderBalancer", 1),
             Map.entry("LeaseParams", 1),

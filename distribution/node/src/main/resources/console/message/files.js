@@ -70,8 +70,10 @@ export function askToExport(selection) {
       task.detach();
       await download(task, `${selection.queueName}.jsonl`, pages());
       const text = `Exported ${count(exported, "message")}.`;
-const gone = (shown.msgId?.length ?? 0) - exported;
-return gone > 0 ? { state: "partly done", text: `${text} ${count(gone, "message")} had left the queue or the selection.` } : text;
+      const gone = (shown.msgId?.length ?? 0) - exported;
+      return gone > 0
+        ? { state: "partly done", text: `${text} ${count(gone, "message")} had left the queue or the selection.` }
+        : text;
     },
   });
 }

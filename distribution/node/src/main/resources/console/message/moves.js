@@ -95,7 +95,7 @@ export async function follow({ call, detach, progress }, started, { expected, pa
 /**
  * @param {Move["kind"]} kind
  * @param {Selection} selection
-  * @param {() => void} [onStart]
+ * @param {() => void} [onStart]
  */
 function askToMove(kind, selection, onStart) {
   const { verb, effect } = KINDS[kind];
@@ -114,7 +114,7 @@ function askToMove(kind, selection, onStart) {
       const shown = shownOf(task.values);
       const move = await task.call(action, { ...shown, ...task.edits });
       onStart?.();
-return follow(task, move, { expected: task.edits.maxMessages ? 0 : shown.msgId?.length });
+      return follow(task, move, { expected: task.edits.maxMessages ? 0 : shown.msgId?.length });
     },
   });
 }

@@ -129,8 +129,8 @@ function Matches({ selection }) {
 function ManyMatches({ selection }) {
   const search = useSearch({ ...selection, limit: 0 });
   const drifts = selection.state && selection.state !== "all";
-// The user may stop a long count, and then confirms a lower bound.
-return html`
+  // The user may stop a long count, and then confirms a lower bound.
+  return html`
     ${countOf({ ...search, matches: search.isComplete ? search.matches : Math.max(IDS_MAX, search.matches) })}
     <${Awaits} data=${!search.isRunning && !search.error} />
     ${drifts && html`<p class="notice warn">Messages that become ${selection.state} in the meantime are taken too.</p>`}

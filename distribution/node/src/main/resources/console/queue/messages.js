@@ -57,7 +57,7 @@ function Results({ queue, selection, cursor, search, isStale }) {
   const [ticked, setTicked] = useState(/** @type {string[]} */ ([]));
   const ids = messages.map((message) => message.msgId);
   const untick = () => setTicked([]);
-const mayRedrive = useMayRedrive(queue.queueName, messages);
+  const mayRedrive = useMayRedrive(queue.queueName, messages);
   /** @type {(label: string, these: string[]) => View} */
   const box = (label, these) => {
     const isTicked = these.every((id) => ticked.includes(id));
@@ -72,13 +72,13 @@ const mayRedrive = useMayRedrive(queue.queueName, messages);
   const actions = html`
     ${opener("Export", () => askToExport(chosen))}
     <${MoveButtons} queue=${queue} selection=${chosen} mayRedrive=${mayRedrive} onStart=${untick} />`;
-const buttons = html`
+  const buttons = html`
     <div class="row end">
       ${ticked.length > 0 && html`<button class="plain link" onClick=${untick}>Untick all</button>`}
       <span class="muted">${ticked.length > 0 ? count(ticked.length, "selected message") : "Every match in the queue"}:</span>
       ${ticked.length > IDS_MAX ? html`<b>Tick at most ${IDS_MAX}, or search for the messages instead.</b>` : actions}
     </div>`;
-const empty = cursor ? "No further message matches." : "No message matches.";
+  const empty = cursor ? "No further message matches." : "No message matches.";
   return html`
     ${search.error?.status !== 400 && html`<${SearchProgress} search=${search} />`}
     ${isStale ? html`<p class="muted">Press Search to apply your conditions.</p>` : messages.length > 0 && buttons}

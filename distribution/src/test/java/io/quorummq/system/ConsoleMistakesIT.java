@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,9 +9,11 @@ import io.quorummq.console.ConsoleClient;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.testing.LongGroup;
+import java.nio.file.Path;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** Tests that the console acts on the right thing and reports the right outcome when something is not as expected. */
@@ -378,7 +378,7 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
         run("credential set taker --consume taken-dead --send elsewhere");
         logIn("taker", KEY).click("Dead letters").awaitText("Move…").awaitNoText("Redrive…");
-browser.click("Browse 1").awaitText("Export…").awaitNoText("Redrive…");
+        browser.click("Browse 1").awaitText("Export…").awaitNoText("Redrive…");
     }
 
     @Test
@@ -394,7 +394,10 @@ browser.click("Browse 1").awaitText("Export…").awaitNoText("Redrive…");
                 .awaitText("poison");
 
         browser.holdResponse("BrowseMessages")
-                .click("Discard…").fill("rate", "10").press(Keys.ENTER).awaitText("Nothing was done");
+                .click("Discard…")
+                .fill("rate", "10")
+                .press(Keys.ENTER)
+                .awaitText("Nothing was done");
         browser.releaseResponse().awaitText("Selected 1 message");
         call("ReleaseMessage", "queueName", "swapped", "receiptHandle", lease.text("receiptHandle"));
         awaitBodies("swapped", "good", "poison");
@@ -403,16 +406,17 @@ browser.click("Browse 1").awaitText("Export…").awaitNoText("Redrive…");
         awaitBodies("swapped", "good");
     }
 
-
     @Test
     void ticksOutlastAnExportAndAreAllThatIsDiscarded(@TempDir Path directory) {
         createQueue("ticked", "kept", "saved");
         showQueue("ticked").downloadTo(directory).click("Messages").clickFirst("saved", "input");
 
         browser.click("Export…").awaitText("Selected 1 message").click("Export").awaitText("Exported 1 message.");
-        browser.click("Discard…").awaitText("Selected 1 message").click("Discard").awaitText("Every match in the queue");
+        browser.click("Discard…")
+                .awaitText("Selected 1 message")
+                .click("Discard")
+                .awaitText("Every match in the queue");
 
         awaitBodies("ticked", "kept");
     }
-
 }

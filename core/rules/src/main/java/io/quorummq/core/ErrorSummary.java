@@ -7,11 +7,14 @@ import java.util.Locale;
 public final class ErrorSummary {
     private ErrorSummary() {}
 
+    /** Returns what is allowed, or an empty string. */
+    public static String ruleOf(ErrorDetails details) {
+        return details.rule().replace("SecretId", "credential");
+    }
+
     /** Returns the summary with its explanation. */
     public static String of(ErrorDetails details) {
-        var rule = details.rule().isEmpty()
-                ? ""
-                : ErrorDetails.ALLOWED + details.rule().replace("SecretId", "credential");
+        var rule = details.rule().isEmpty() ? "" : ErrorDetails.ALLOWED + ruleOf(details);
         var explanation = details.parameter() + details.finding() + rule;
         return of(details.error()) + (explanation.isEmpty() ? "" : " (" + explanation + ")");
     }

@@ -18,7 +18,14 @@ public final class ErrorTexts {
     public static final String CANNOT_SERVE = "cannot serve JMS and AMQP";
     public static final String OPENING = "opens its queues";
 
+    /** Begins the rejection of a command that the leader lacks. Release 0.5.0 gives it no kind. */
+    public static final String UNKNOWN_COMMAND = "unknown command '";
+
     private ErrorTexts() {}
+
+    public static boolean isUnknownCommand(String rejection) {
+        return rejection.startsWith(UNKNOWN_COMMAND);
+    }
 
     /** Returns whether a response of the CMQ API ends with {@link #KEY_IS_HASHED}. */
     public static boolean isKeyHashed(String message) {

@@ -29,6 +29,7 @@ import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -422,6 +423,13 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
         super.reacknowledge(tx, ref);
         purger.countAtCommit(tx, ref);
         leases.reacknowledged(tx, ref);
+    }
+
+    /** Removes the waiting messages with these IDs, whose groups wait until they are acknowledged or returned. */
+    public synchronized List<MessageReference> takeInFlight(Set<Long> ids) {
+        var taken = take(ref -> ids.contains(ref.getMessageID()), ids.size(), false);
+        taken.forEach(groups::markInFlight);
+        return taken;
     }
 
     /**

@@ -2,6 +2,7 @@
 package io.quorummq.admin.console;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.ErrorSummary;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.api.ActionErrors;
 import io.quorummq.rest.api.Problem;
@@ -49,7 +50,7 @@ final class ActionFailure extends RuntimeException {
         var members = problem().members(requestId);
         parameter().ifPresent(name -> {
             members.put("parameter", name);
-            var rule = reply.details().rule().replace("SecretId", "credential");
+            var rule = ErrorSummary.ruleOf(reply.details());
             if (!rule.isEmpty()) {
                 members.put("rule", rule);
             }

@@ -4,6 +4,7 @@ package io.quorummq.admin.console;
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.CommandType;
+import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.replication.peer.NotSentException;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -18,9 +19,6 @@ import java.util.function.Function;
 
 /** Translates the failures of cluster commands to the problems that the REST API and the console report. */
 public final class ClusterProblems {
-    /** How a leader of any release rejects a command that it lacks. */
-    private static final String UNKNOWN_COMMAND = "unknown command '";
-
     private ClusterProblems() {}
 
     /** Executes a command. The future fails with a {@link Problem}, unless the cause is a bug. */
@@ -52,7 +50,7 @@ public final class ClusterProblems {
 
     private static Problem of(PeerRejectedException rejection, boolean isReadOnly) {
         var reason = String.valueOf(rejection.getMessage());
-        if (reason.startsWith(UNKNOWN_COMMAND)) {
+        if (ErrorTexts.isUnknownCommand(reason)) {
             return ProblemType.UNAVAILABLE.because(
                     "The leader runs an older release that lacks this operation (" + reason + ")");
         }

@@ -3,6 +3,7 @@ package io.quorummq.control.shard;
 
 import io.quorummq.control.protocol.Call;
 import io.quorummq.control.protocol.ClusterRequest;
+import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.thread.Scheduler;
 import io.quorummq.replication.peer.PeerClient;
 import io.quorummq.replication.peer.PeerRejectedException;
@@ -71,7 +72,7 @@ public final class ShardCommands implements PeerService {
                 .filter(found -> found.type().target().includes(shard.number()));
         try {
             return handler.isEmpty()
-                    ? reject("unknown command '" + request.command() + "'")
+                    ? reject(ErrorTexts.UNKNOWN_COMMAND + request.command() + "'")
                     : perform(handler.get(), request);
         } catch (PeerRejectedException e) {
             return CompletableFuture.failedFuture(e);

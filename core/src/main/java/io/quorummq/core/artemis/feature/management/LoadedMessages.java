@@ -117,12 +117,7 @@ record LoadedMessages(Queue queue) {
             }
         }
         if (queue instanceof GateQueue gate && !visible.isEmpty()) {
-            synchronized (gate) {
-                for (var ref : gate.take(waiting -> visible.contains(waiting.getMessageID()), visible.size(), false)) {
-                    gate.groups().markInFlight(ref); // The move may fail, or put a copy in its place.
-                    taken.add(ref.getMessageID());
-                }
-            }
+            gate.takeInFlight(visible).forEach(ref -> taken.add(ref.getMessageID()));
         }
         return seen.stream()
                 .filter(found -> taken.contains(found.ref().getMessageID()))

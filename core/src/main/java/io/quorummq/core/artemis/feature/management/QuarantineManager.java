@@ -103,6 +103,8 @@ record QuarantineManager(OperatorAccess operator, String name, FutureExecutor co
     private Quarantine quarantine(Permission permission) {
         var queue = operator.findNamed(name)
                 .or(() -> operator.findOrigin(name))
+                // The cluster's status names the queue with its tenant's prefix.
+                .or(() -> operator.findNamed(operator.shown(name)))
                 // The broker's other internal queues can hold data of any tenant.
                 .or(() -> Optional.ofNullable(operator.server().locateQueue(name))
                         .filter(found -> found.isInternalQueue() && operator.managesAllTenants()))

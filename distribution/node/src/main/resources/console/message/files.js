@@ -70,9 +70,12 @@ export function askToExport(selection) {
       task.detach();
       await download(task, `${selection.queueName}.jsonl`, pages());
       const text = `Exported ${count(exported, "message")}.`;
-      const gone = (shown.msgId?.length ?? 0) - exported;
+      const gone = Number(task.values.counted) - exported;
       return gone > 0
-        ? { state: "partly done", text: `${text} ${count(gone, "message")} had left the queue or the selection.` }
+        ? {
+            state: exported > 0 ? "partly done" : "failed",
+            text: `${text} ${count(gone, "message")} had left the queue or the selection.`,
+          }
         : text;
     },
   });

@@ -33,7 +33,7 @@ const LIMITS = {
 
 /**
  * @param {Move} move
- * @param {number} expected The number of messages that were selected by ID.
+ * @param {number} expected The number of messages that the dialog has counted.
  * @returns {Outcome}
  */
 function outcomeOf({ kind, state, moved, skipped, problem }, expected = 0, past = KINDS[kind].past) {
@@ -95,9 +95,9 @@ export async function follow({ call, detach, progress }, started, { expected, pa
 /**
  * @param {Move["kind"]} kind
  * @param {Selection} selection
- * @param {() => void} [onStart]
+ * @param {() => void} [onDone]
  */
-function askToMove(kind, selection, onStart) {
+function askToMove(kind, selection, onDone) {
   const { verb, effect } = KINDS[kind];
   const ids = selection.msgId ?? [];
   openDialog({
@@ -113,37 +113,45 @@ function askToMove(kind, selection, onStart) {
       const action = kind === "discard" ? "DiscardMessages" : "MoveMessages";
       const shown = shownOf(task.values);
       const move = await task.call(action, { ...shown, ...task.edits });
-      onStart?.();
-      return follow(task, move, { expected: task.edits.maxMessages ? 0 : shown.msgId?.length });
+      const expected = Number(task.values.counted ?? 0);
+      const outcome = await follow(task, move, {
+        expected: Math.min(expected, Number(task.edits.maxMessages || expected)),
+      });
+      if (outcome.state === "done" && !task.edits.maxMessages) {
+        onDone?.();
+      }
+      return outcome;
     },
   });
 }
 
 /**
- * Returns whether some of these messages are dead letters that the user may return to their source queues.
+ * Returns whether the user may return some dead letters of a queue to their sources.
  * @param {string} queueName
- * @param {Message[]} messages
+ * @param {(string | undefined)[]} known The source queues of selected messages.
+ * @param {boolean} [isWholeQueue] The selection has the dead letters of any other source too.
  */
-export function useMayRedrive(queueName, messages) {
+export function useMayRedrive(queueName, known, isWholeQueue) {
   const { maySend } = useSession();
-  const sources = messages.flatMap((message) => message.sourceQueue || []);
   const parameters = { searchWord: queueName, limit: 1000 };
-  const { data } = useQuery("DescribeDeadLetters", parameters, { live: false, enabled: sources.length > 0 });
-  const denied = data?.groupList.filter((group) => group.queueName === queueName && !may(group, "redrive")) ?? [];
-  return maySend && sources.some((source) => !denied.some((group) => group.sourceQueue === source));
+  const { data } = useQuery("DescribeDeadLetters", parameters, { live: false, enabled: known.some(Boolean) });
+  const groups = data?.groupList.filter((group) => group.queueName === queueName) ?? [];
+  const sources = [...known, ...(isWholeQueue ? groups.map((group) => group.sourceQueue) : [])].filter(Boolean);
+  const denied = groups.filter((group) => !may(group, "redrive")).map((group) => group.sourceQueue);
+  return maySend && sources.some((source) => !denied.includes(`${source}`));
 }
 
 /**
  * The buttons that take the selected messages out of a queue.
- * @param {{ queue: Guarded, selection: Selection, mayRedrive: boolean, onStart?: () => void }} props
+ * @param {{ queue: Guarded, selection: Selection, mayRedrive: boolean, onDone?: () => void }} props
  */
-export function MoveButtons({ queue, selection, mayRedrive, onStart }) {
+export function MoveButtons({ queue, selection, mayRedrive, onDone }) {
   const { maySend } = useSession();
   return (
     may(queue, "consume") && [
-      maySend && mayRedrive && opener("Redrive", () => askToMove("redrive", selection, onStart)),
-      maySend && opener("Move", () => askToMove("move", selection, onStart)),
-      opener("Discard", () => askToMove("discard", selection, onStart), "danger"),
+      maySend && mayRedrive && opener("Redrive", () => askToMove("redrive", selection, onDone)),
+      maySend && opener("Move", () => askToMove("move", selection, onDone)),
+      opener("Discard", () => askToMove("discard", selection, onDone), "danger"),
     ]
   );
 }

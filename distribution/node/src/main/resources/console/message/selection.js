@@ -141,7 +141,8 @@ function ManyMatches({ selection }) {
 function countOf(search) {
   return html`
     <p>Selected <b>${!search.isComplete && "at least "}${count(search.matches, "message")}</b></p>
-    <${SearchProgress} search=${search} />`;
+    <${SearchProgress} search=${search} />
+    <input type="hidden" name="counted" value=${search.matches} />`;
 }
 
 /**

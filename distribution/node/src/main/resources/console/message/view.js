@@ -96,7 +96,7 @@ export function MessageDetails({ message, queueName }) {
 
 /** @param {{ queue: QueueRow, message: Message }} props */
 function Buttons({ queue, message }) {
-  const mayRedrive = useMayRedrive(queue.queueName, [message]);
+  const mayRedrive = useMayRedrive(queue.queueName, [message.sourceQueue]);
   const { queueName } = queue;
   const isDead = Boolean(message.sourceQueue);
   return html`

@@ -143,7 +143,9 @@ export function requireEdits(edits) {
 function read(form, entries) {
   const values = /** @type {Texts} */ (Object.fromEntries(new FormData(form)));
   if (values.isWaiting) {
-    throw new CallError("Nothing was done, because the dialog cannot show what this applies to at the moment.");
+    throw new CallError(
+      "Nothing was done, because the dialog was not ready. Try again when it shows what this applies to.",
+    );
   }
   /** @type {Texts} */
   const edits = {};

@@ -54,27 +54,28 @@ function columnsOf(areDead) {
  */
 function Results({ queue, selection, cursor, search, isStale }) {
   const { messages, isComplete, hasMore, nextCursor } = search;
-  const [ticked, setTicked] = useState(/** @type {string[]} */ ([]));
-  const ids = messages.map((message) => message.msgId);
-  const untick = () => setTicked([]);
-  const mayRedrive = useMayRedrive(queue.queueName, messages);
-  /** @type {(label: string, these: string[]) => View} */
+  const [ticked, setTicked] = useState(/** @type {Message[]} */ ([]));
+  const msgId = ticked.map((message) => message.msgId);
+  /** @param {Message[]} these */
+  const untick = (these) => setTicked((all) => all.filter((one) => !these.some((other) => other.msgId === one.msgId)));
+  const sources = (ticked.length > 0 ? ticked : messages).map((message) => message.sourceQueue);
+  const mayRedrive = useMayRedrive(queue.queueName, sources, ticked.length === 0 && !selection.sourceQueue);
+  /** @type {(label: string, these: Message[]) => View} */
   const box = (label, these) => {
-    const isTicked = these.every((id) => ticked.includes(id));
-    const others = ticked.filter((id) => !these.includes(id));
-    return html`<input type="checkbox" aria-label=${label} checked=${isTicked}
-      onChange=${() => setTicked(isTicked ? others : [...others, ...these])} />`;
+    const missing = these.filter((message) => !msgId.includes(message.msgId));
+    return html`<input type="checkbox" aria-label=${label} checked=${missing.length === 0}
+      onChange=${() => (missing.length === 0 ? untick(these) : setTicked([...ticked, ...missing]))} />`;
   };
   /** @type {Column<Message>} */
-  const ticks = { head: box("Select this page", ids), cell: (row) => box(`Select ${row.msgId}`, [row.msgId]) };
+  const ticks = { head: box("Select this page", messages), cell: (row) => box(`Select ${row.msgId}`, [row]) };
   const areDead = messages.some((message) => message.sourceQueue);
-  const chosen = ticked.length > 0 ? { queueName: queue.queueName, msgId: ticked } : selection;
+  const chosen = ticked.length > 0 ? { queueName: queue.queueName, msgId } : selection;
   const actions = html`
     ${opener("Export", () => askToExport(chosen))}
-    <${MoveButtons} queue=${queue} selection=${chosen} mayRedrive=${mayRedrive} onStart=${untick} />`;
+    <${MoveButtons} queue=${queue} selection=${chosen} mayRedrive=${mayRedrive} onDone=${() => untick(ticked)} />`;
   const buttons = html`
     <div class="row end">
-      ${ticked.length > 0 && html`<button class="plain link" onClick=${untick}>Untick all</button>`}
+      ${ticked.length > 0 && html`<button class="plain link" onClick=${() => untick(ticked)}>Untick all</button>`}
       <span class="muted">${ticked.length > 0 ? count(ticked.length, "selected message") : "Every match in the queue"}:</span>
       ${ticked.length > IDS_MAX ? html`<b>Tick at most ${IDS_MAX}, or search for the messages instead.</b>` : actions}
     </div>`;

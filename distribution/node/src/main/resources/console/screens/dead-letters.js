@@ -55,9 +55,9 @@ const COLUMNS = [
 export function DeadLetters() {
   const query = useList("DescribeDeadLetters");
   const isCounting = query.data?.counting === 1;
-  const empty = isCounting ? "Counting…" : "No dead letters are visible to you.";
+  const empty = isCounting ? "Counting…" : "No dead letters are waiting in the queues that you may see.";
   return html`
-    <${Heading} title="Dead letters" about="Dead-lettered messages, grouped by source queue and reason.">
+    <${Heading} title="Dead letters" about="Dead-lettered messages, grouped by source queue and reason. Leased ones are not counted.">
       ${isCounting && badge("incomplete: still counting", "warn")}
     <//>
     ${list(query, ({ groupList }) => table(COLUMNS, groupList, { keyOf: (group) => lettersOf(group), empty }))}

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
+import { errorOf } from "../api.js";
 import { html } from "../lib/preact.js";
 import { answered, Facts, opener } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
@@ -8,14 +9,38 @@ import { usePolled, useQuery } from "../query.js";
 import { link } from "../route.js";
 import { atItsInput, roleFields, rolesIn } from "./roles.js";
 
-/** @param {{ user: string, key: string }} credential */
-function showKey({ user, key }) {
-  const facts = { User: html`<code>${user}</code>`, Key: html`<code>${key}</code>` };
-  openDialog({
-    title: "Copy the key now",
-    isGlobal: true,
-    body: html`<p>The console will not show it again.</p><${Facts} of=${facts} />`,
-  });
+const KEY_BYTES = 20;
+
+/**
+ * Gives a user a new key and shows it. The page generates the key, so that a lost response does not lose a valid one.
+ * @param {string} user Empty if the server generates the name.
+ * @param {(key: string) => Promise<{ user: string }>} assign
+ */
+async function withNewKey(user, assign) {
+  const key = crypto.getRandomValues(new Uint8Array(KEY_BYTES)).toHex();
+  /** @type {(name: string, doubt?: View) => void} */
+  const show = (name, doubt) =>
+    openDialog({
+      title: "Copy the key now",
+      isGlobal: true,
+      body: html`
+        ${doubt}
+        <p>The console will not show it again.</p>
+        <${Facts} of=${{ User: name && html`<code>${name}</code>`, Key: html`<code>${key}</code>` }} />`,
+    });
+  try {
+    const assigned = await assign(key);
+    show(assigned.user);
+    return assigned.user;
+  } catch (error) {
+    if (errorOf(error).isUnknown) {
+      show(
+        user,
+        html`<p class="notice warn">The outcome is unknown. Try this key before you repeat the action or remove a key.</p>`,
+      );
+    }
+    throw error;
+  }
 }
 
 export function askToAdd() {
@@ -28,9 +53,10 @@ export function askToAdd() {
       ${roleFields([])}
       <p>Fill in at least one of the three. The user may do nothing else.</p>`,
     perform: async ({ call, values }) => {
-      const added = await call("AddUser", { user: values.user, roles: rolesIn(values) }).catch(atItsInput(values));
-      showKey(added);
-      return `Added ${added.user}.`;
+      const added = await withNewKey(values.user, (key) =>
+        call("AddUser", { user: values.user, key, roles: rolesIn(values) }).catch(atItsInput(values)),
+      );
+      return `Added ${added}.`;
     },
   });
 }
@@ -112,10 +138,10 @@ function askToRotate({ user, keys }, isOwn) {
         ${keys === 1 && html`<option value="1">stays valid until you remove it</option>`}
         ${!isOwn && html`<option value="0">ends now</option>`}
       <//>
-      ${keys > 1 && html`<p class="notice warn">Both keys end now. For another overlap, remove the older key first.</p>`}
+      ${keys > 1 && html`<p class="notice warn">Both keys end now. For another overlap, first move the applications to the newer key and remove the older one.</p>`}
       <${Dependents} user=${user} />`,
     perform: async ({ call, values: { overlap } }) => {
-      showKey(await call("RotateKey", { user, overlap }));
+      await withNewKey(user, (key) => call("RotateKey", { user, key, overlap }));
       return overlap === "1"
         ? "Remove the older key once all applications have the new one."
         : "The previous key has ended.";

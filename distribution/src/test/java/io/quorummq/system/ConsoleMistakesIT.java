@@ -246,7 +246,11 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         await().atMost(TestCluster.PATIENCE).until(() -> first.status("DescribeSession") == 401);
         assertThat(second.status("DescribeSession")).isEqualTo(200);
 
-        browser.click("Rotate key…").choose("ends now").click("Rotate");
+        browser.holdResponse("RotateKey")
+                .click("Rotate key…")
+                .choose("ends now")
+                .click("Rotate");
+        browser.loseResponse().awaitText("The outcome is unknown. Try this key");
         client.loggedIn(new Credential("rotated", shownKey()));
         await().atMost(TestCluster.PATIENCE).until(() -> second.status("DescribeSession") == 401);
     }
@@ -408,10 +412,13 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
     @Test
     void ticksOutlastAnExportAndAreAllThatIsDiscarded(@TempDir Path directory) {
-        createQueue("ticked", "kept", "saved");
+        createQueue("ticked", "kept", "saved".repeat(400));
+        createQueue("narrow");
         showQueue("ticked").downloadTo(directory).click("Messages").clickFirst("saved", "input");
 
         browser.click("Export…").awaitText("Selected 1 message").click("Export").awaitText("Exported 1 message.");
+        call("SetQueueAttributes", "queueName", "narrow", "maxMsgSize", "1024");
+        browser.click("Move…").fill("targetQueue", "narrow").click("Move").awaitText("Move from ticked: failed.");
         browser.click("Discard…")
                 .awaitText("Selected 1 message")
                 .click("Discard")

@@ -125,6 +125,6 @@ abstract class ShardedConsoleFixture {
     }
 
     static Browser showQueue(String name) {
-        return show("Queues").fill("search", name).click(name).awaitText("Depth");
+        return show("Queues").click(name).awaitText("Depth");
     }
 }

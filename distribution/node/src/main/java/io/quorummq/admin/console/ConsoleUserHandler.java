@@ -5,6 +5,7 @@ import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.artemis.security.RoleGrants;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.NewKeys;
 import io.quorummq.core.json.Json;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.rest.api.Administration;
@@ -71,7 +72,8 @@ public record ConsoleUserHandler(
         requireAdministrator(call);
         var generated = Credential.generate(random);
         var name = call.field("user").isEmpty() ? generated.secretId() : call.field("user");
-        var named = valid("user", () -> new Credential(name, generated.secretKey()));
+        var key = newKey(call, name);
+        var named = valid("user", () -> new Credential(name, key));
         var granted = withRoles(named, call);
         if (granted.roles().isEmpty()) {
             throw ProblemType.INVALID_REQUEST
@@ -84,6 +86,14 @@ public record ConsoleUserHandler(
         return cluster.requireUnused(name)
                 .thenCompose(_ -> cluster.addUser(user, ConsoleClusterHandler.author(call.by())))
                 .thenApply(added -> Json.bytes(Map.of("user", name, "key", user.secretKey())));
+    }
+
+    /** The page chooses the key, so that it knows the key even if the response is lost. */
+    private String newKey(ConsoleCall call, String user) {
+        var given = call.field("key");
+        return given.isEmpty()
+                ? Credential.generate(random).secretKey()
+                : valid("key", () -> NewKeys.checked(user, given));
     }
 
     private static Credential withTenant(Credential user, String tenant) {
@@ -129,7 +139,7 @@ public record ConsoleUserHandler(
                                 "Replacing your own key would end your session. Rotate it with an overlap, log in with the new key, and then remove the older one.")
                         .about("overlap");
             }
-            var key = Credential.generate(random).secretKey();
+            var key = newKey(call, user.secretId());
             return change(call, new UserChange(null, false, key, overlaps, null, false, null))
                     .thenApply(changed -> Json.bytes(Map.of("user", user.secretId(), "key", key)));
         });
@@ -179,9 +189,9 @@ public record ConsoleUserHandler(
                 () -> user.withRoles(Objects.requireNonNull(CredentialChange.splitRoles(call.field("roles")))));
     }
 
-    private static Credential valid(String parameter, Supplier<Credential> user) {
+    private static <T> T valid(String parameter, Supplier<T> value) {
         try {
-            return user.get();
+            return value.get();
         } catch (CredentialException e) {
             throw ProblemType.INVALID_REQUEST
                     .because(String.valueOf(e.getMessage()).replaceFirst("^secretId", "The name"))

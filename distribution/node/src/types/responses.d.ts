@@ -243,6 +243,7 @@ interface User {
   near: string;
   unlimited: boolean;
   keys: number;
+  keyRevision?: string;
 }
 
 interface Session extends User {

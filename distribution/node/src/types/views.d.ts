@@ -84,6 +84,10 @@ interface DialogSpec {
   perform?: (form: Task & { values: Texts; edits: Texts }) => Promise<Ending>;
   danger?: boolean;
   wide?: boolean;
+  /** A later dialog covers this one instead of replacing it. */
+  isKept?: boolean;
+  /** A conflict closes the dialog, because it cannot show the other change. */
+  isSnapshot?: boolean;
   /** The dialog concerns no single tenant. */
   isGlobal?: boolean;
 }

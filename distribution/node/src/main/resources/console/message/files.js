@@ -66,6 +66,9 @@ export function askToExport(selection) {
             `Found ${number(exported)} in ${number(page.examined)} of ${count(page.total, "message")}.`,
           ];
         } while (cursor);
+        if (exported === 0) {
+          throw new CallError("The messages have left the queue or the selection, so no file was saved.");
+        }
       }
       task.detach();
       await download(task, `${selection.queueName}.jsonl`, pages());
@@ -73,7 +76,7 @@ export function askToExport(selection) {
       const gone = Number(task.values.counted) - exported;
       return gone > 0
         ? {
-            state: exported > 0 ? "partly done" : "failed",
+            state: "partly done",
             text: `${text} ${count(gone, "message")} had left the queue or the selection.`,
           }
         : text;

@@ -95,9 +95,9 @@ export async function follow({ call, detach, progress }, started, { expected, pa
 /**
  * @param {Move["kind"]} kind
  * @param {Selection} selection
- * @param {() => void} [onDone]
+ * @param {(call: Caller) => Promise<void>} [onEnd]
  */
-function askToMove(kind, selection, onDone) {
+function askToMove(kind, selection, onEnd) {
   const { verb, effect } = KINDS[kind];
   const ids = selection.msgId ?? [];
   openDialog({
@@ -117,9 +117,7 @@ function askToMove(kind, selection, onDone) {
       const outcome = await follow(task, move, {
         expected: Math.min(expected, Number(task.edits.maxMessages || expected)),
       });
-      if (outcome.state === "done" && !task.edits.maxMessages) {
-        onDone?.();
-      }
+      await onEnd?.(task.call);
       return outcome;
     },
   });
@@ -143,15 +141,15 @@ export function useMayRedrive(queueName, known, isWholeQueue) {
 
 /**
  * The buttons that take the selected messages out of a queue.
- * @param {{ queue: Guarded, selection: Selection, mayRedrive: boolean, onDone?: () => void }} props
+ * @param {{ queue: Guarded, selection: Selection, mayRedrive: boolean, onEnd?: (call: Caller) => Promise<void> }} props
  */
-export function MoveButtons({ queue, selection, mayRedrive, onDone }) {
+export function MoveButtons({ queue, selection, mayRedrive, onEnd }) {
   const { maySend } = useSession();
   return (
     may(queue, "consume") && [
-      maySend && mayRedrive && opener("Redrive", () => askToMove("redrive", selection, onDone)),
-      maySend && opener("Move", () => askToMove("move", selection, onDone)),
-      opener("Discard", () => askToMove("discard", selection, onDone), "danger"),
+      maySend && mayRedrive && opener("Redrive", () => askToMove("redrive", selection, onEnd)),
+      maySend && opener("Move", () => askToMove("move", selection, onEnd)),
+      opener("Discard", () => askToMove("discard", selection, onEnd), "danger"),
     ]
   );
 }

@@ -17,7 +17,7 @@ export function openDialog(dialog, origin = location.hash) {
 }
 
 /** @param {DialogSpec & { onClosed: () => void }} props */
-export function Dialog({ title, body, submit, danger, wide, isGlobal, perform, onClosed }) {
+export function Dialog({ title, body, submit, danger, wide, isGlobal, isSnapshot, perform, onClosed }) {
   const element = /** @type {{ current: HTMLDialogElement | null }} */ (useRef());
   useLayoutEffect(() => {
     element.current?.showModal();
@@ -29,7 +29,7 @@ export function Dialog({ title, body, submit, danger, wide, isGlobal, perform, o
   const isOpen = () => Boolean(element.current?.open);
   /** @type {(values: Texts, edits: Texts) => Promise<void>} */
   const submitted = (values, edits) =>
-    act(title, async (task) => perform?.({ ...task, values, edits }), { isOpen, close, isGlobal });
+    act(title, async (task) => perform?.({ ...task, values, edits }), { isOpen, close, isGlobal, isSnapshot });
   const content = submit
     ? html`<${Form} submit=${submit} danger=${danger} onSubmit=${submitted} onCancel=${close}>${body}<//>`
     : html`${body}<div class="row end"><button onClick=${close}>Close</button></div>`;
@@ -43,8 +43,12 @@ export function Dialog({ title, body, submit, danger, wide, isGlobal, perform, o
 }
 
 export function DialogHost() {
-  const [dialog, setDialog] = useState(/** @type {DialogSpec | null} */ (null));
-  useWindowEvent("dialog", (/** @type {CustomEvent} */ { detail }) => setDialog(detail));
-  const closed = () => setDialog((open) => (open === dialog ? null : open));
-  return dialog && html`<${Dialog} key=${dialog} ...${dialog} onClosed=${closed} />`;
+  const [dialogs, setDialogs] = useState(/** @type {DialogSpec[]} */ ([]));
+  useWindowEvent("dialog", (/** @type {CustomEvent} */ { detail }) =>
+    setDialogs((open) => [...open.filter((dialog) => dialog.isKept), detail]),
+  );
+  return dialogs.map((dialog) => {
+    const closed = () => setDialogs((open) => open.filter((other) => other !== dialog));
+    return html`<${Dialog} key=${dialog} ...${dialog} onClosed=${closed} />`;
+  });
 }

@@ -59,9 +59,9 @@ export function outcomeOf({ isUnknown, isConflict, message }) {
  * action's form is still there to show it.
  * @param {string} title
  * @param {(task: Task) => Promise<Ending>} work
- * @param {{ isOpen?: () => boolean, close?: () => void, isGlobal?: boolean }} [form]
+ * @param {{ isOpen?: () => boolean, close?: () => void, isGlobal?: boolean, isSnapshot?: boolean }} [form]
  */
-export async function act(title, work, { isOpen = () => false, close = () => {}, isGlobal = false } = {}) {
+export async function act(title, work, { isOpen = () => false, close = () => {}, isGlobal, isSnapshot } = {}) {
   const origin = location.hash;
   /** @type {Notice} */
   const notice = { title, tenant: isGlobal ? undefined : route().parameters.tenant, state: "running", text: "" };
@@ -91,6 +91,9 @@ export async function act(title, work, { isOpen = () => false, close = () => {},
     refresh();
   } catch (thrown) {
     const error = errorOf(thrown);
+    if (error.isConflict && isSnapshot) {
+      close();
+    }
     if (isOpen() && !error.isUnknown) {
       dismiss(notice);
     } else {

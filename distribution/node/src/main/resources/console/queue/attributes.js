@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
-import { CallError, call, errorOf, may } from "../api.js";
+import { CallError, call, may } from "../api.js";
 import { count, nameText } from "../format.js";
 import { html } from "../lib/preact.js";
 import { answered, Card, Facts, opener } from "../parts/blocks.js";
@@ -124,16 +124,8 @@ async function preview(queueName, before, after, edits) {
       ${factsOf(edited, before, after)}
       ${tooOldMsgNum > 0 && loss}
       ${retries && html`<${RetrySchedule} policy=${retries} />`}`,
-      perform: async ({ call, detach }) => {
-        await call("SetQueueAttributes", changes).catch((error) => {
-          // The preview is out of date, and the form behind it shows why.
-          if (errorOf(error).isConflict) {
-            detach();
-          }
-          throw error;
-        });
-        return "Saved the attributes.";
-      },
+      isSnapshot: true,
+      perform: ({ call }) => call("SetQueueAttributes", changes).then(() => "Saved the attributes."),
     },
     origin,
   );

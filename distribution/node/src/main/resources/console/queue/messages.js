@@ -58,8 +58,17 @@ function Results({ queue, selection, cursor, search, isStale }) {
   const msgId = ticked.map((message) => message.msgId);
   /** @param {Message[]} these */
   const untick = (these) => setTicked((all) => all.filter((one) => !these.some((other) => other.msgId === one.msgId)));
+  /** @param {Caller} call */
+  const untickGone = async (call) => {
+    const parameters = { queueName: queue.queueName, msgId, limit: IDS_MAX, bodyLength: 0 };
+    const left = msgId.length > 0 && (await call("BrowseMessages", parameters).catch(() => null));
+    if (left && !left.more) {
+      untick(ticked.filter((one) => !left.msgList.some((other) => other.msgId === one.msgId)));
+    }
+  };
+  const hasUnseen = ticked.length === 0 && !selection.sourceQueue && (hasMore || Boolean(cursor));
   const sources = (ticked.length > 0 ? ticked : messages).map((message) => message.sourceQueue);
-  const mayRedrive = useMayRedrive(queue.queueName, sources, ticked.length === 0 && !selection.sourceQueue);
+  const mayRedrive = useMayRedrive(queue.queueName, sources, hasUnseen);
   /** @type {(label: string, these: Message[]) => View} */
   const box = (label, these) => {
     const missing = these.filter((message) => !msgId.includes(message.msgId));
@@ -72,7 +81,7 @@ function Results({ queue, selection, cursor, search, isStale }) {
   const chosen = ticked.length > 0 ? { queueName: queue.queueName, msgId } : selection;
   const actions = html`
     ${opener("Export", () => askToExport(chosen))}
-    <${MoveButtons} queue=${queue} selection=${chosen} mayRedrive=${mayRedrive} onDone=${() => untick(ticked)} />`;
+    <${MoveButtons} queue=${queue} selection=${chosen} mayRedrive=${mayRedrive} onEnd=${untickGone} />`;
   const buttons = html`
     <div class="row end">
       ${ticked.length > 0 && html`<button class="plain link" onClick=${() => untick(ticked)}>Untick all</button>`}

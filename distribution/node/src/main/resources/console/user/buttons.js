@@ -22,11 +22,12 @@ async function withNewKey(user, assign) {
   const show = (name, doubt) =>
     openDialog({
       title: "Copy the key now",
+      isKept: true,
       isGlobal: true,
       body: html`
         ${doubt}
         <p>The console will not show it again.</p>
-        <${Facts} of=${{ User: name && html`<code>${name}</code>`, Key: html`<code>${key}</code>` }} />`,
+        <${Facts} of=${{ User: name ? html`<code>${name}</code>` : "a generated name, which the list of users shows", Key: html`<code>${key}</code>` }} />`,
     });
   try {
     const assigned = await assign(key);
@@ -127,10 +128,11 @@ function Dependents({ user, withSubscriptions }) {
  * @param {User} credential
  * @param {boolean} isOwn
  */
-function askToRotate({ user, keys }, isOwn) {
+function askToRotate({ user, keys, keyRevision }, isOwn) {
   openDialog({
     title: `Rotate the key of ${user}`,
     submit: "Rotate",
+    isSnapshot: true,
     danger: true,
     body: html`
       <${Field} label="The present key" name="overlap" as="select"
@@ -141,7 +143,7 @@ function askToRotate({ user, keys }, isOwn) {
       ${keys > 1 && html`<p class="notice warn">Both keys end now. For another overlap, first move the applications to the newer key and remove the older one.</p>`}
       <${Dependents} user=${user} />`,
     perform: async ({ call, values: { overlap } }) => {
-      await withNewKey(user, (key) => call("RotateKey", { user, key, overlap }));
+      await withNewKey(user, (key) => call("RotateKey", { user, key, overlap, keyRevision }));
       return overlap === "1"
         ? "Remove the older key once all applications have the new one."
         : "The previous key has ended.";
@@ -150,13 +152,14 @@ function askToRotate({ user, keys }, isOwn) {
 }
 
 /** @param {User} credential */
-function askToRemoveKey({ user }) {
+function askToRemoveKey({ user, keyRevision }) {
   openDialog({
     title: `Remove the older key of ${user}`,
     submit: "Remove key",
+    isSnapshot: true,
     danger: true,
     body: html`<p>The connections and sessions that still use it are closed immediately.</p><${Dependents} user=${user} />`,
-    perform: ({ call }) => call("RemoveOlderKey", { user }).then(() => "Only the newer key is valid now."),
+    perform: ({ call }) => call("RemoveOlderKey", { user, keyRevision }).then(() => "Only the newer key is valid now."),
   });
 }
 

@@ -426,4 +426,19 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
         awaitBodies("ticked", "kept");
     }
+
+
+    @Test
+    void staleDialogRemovesNoKeyThatItHasNotShown() throws Exception {
+        addUser("turning", "--tenant acme --send orders");
+        run("credential set turning --secret-key=secondKeyOfTheUser --overlap");
+        show("Users").click("turning").click("Remove older key…");
+        run("credential set turning --remove-older-key");
+        run("credential set turning --new-key --overlap");
+
+        browser.click("Remove key").awaitText("Nothing was done", "2 valid keys");
+
+        ConsoleClient.of(origin().replace("http://", "")).loggedIn(new Credential("turning", "secondKeyOfTheUser"));
+    }
+
 }

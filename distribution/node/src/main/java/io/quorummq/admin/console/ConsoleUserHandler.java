@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
+import io.quorummq.core.Revision;
 import io.quorummq.control.protocol.CredentialChange;
 import io.quorummq.core.artemis.security.RoleGrants;
 import io.quorummq.core.credential.Credential;
@@ -40,7 +41,13 @@ public record ConsoleUserHandler(
         return cluster.users()
                 .thenApply(all -> Json.bytes(Map.of(
                         "userList",
-                        all.stream().map(ConsoleUserHandler::describe).toList())));
+                        all.stream().map(user -> {
+var members = describe(user);
+if (call.by().isAdministrator()) {
+members.put("keyRevision", keyRevision(user));
+}
+return members;
+}).toList())));
     }
 
     private static Map<String, Object> describe(Credential user) {
@@ -125,7 +132,7 @@ public record ConsoleUserHandler(
     }
 
     CompletionStage<byte[]> rotateKey(ConsoleCall call) {
-        return target(call).thenCompose(user -> {
+return keyHolder(call).thenCompose(user -> {
             var overlaps = switch (call.field("overlap")) {
                 case "1" -> true;
                 case "0" -> false;
@@ -146,7 +153,7 @@ public record ConsoleUserHandler(
     }
 
     CompletionStage<byte[]> removeOlderKey(ConsoleCall call) {
-        return target(call)
+return keyHolder(call)
                 .thenCompose(user -> isOwn(call)
                         ? logins.isValidWith(call.exchange().cookie(), user.withoutOlderKey())
                         : CompletableFuture.completedFuture(true))
@@ -172,6 +179,22 @@ public record ConsoleUserHandler(
     private CompletionStage<Credential> target(ConsoleCall call) {
         requireAdministrator(call);
         return cluster.user(call.field("user"));
+    }
+
+    /** Works like {@link #target}, but fails if the user's keys are no longer those that the page has shown. */
+    private CompletionStage<Credential> keyHolder(ConsoleCall call) {
+        return target(call).thenApply(user -> {
+            var shown = call.field("keyRevision");
+            if (!shown.isEmpty() && !shown.equals(keyRevision(user))) {
+                throw ProblemType.PRECONDITION_FAILED.because("The user's keys have changed. Nothing was done.");
+            }
+            return user;
+        });
+    }
+
+    /** This digest is too short to confirm a guess of a key. */
+    private static String keyRevision(Credential user) {
+        return Revision.of(user.keys()).value().substring(0, 4);
     }
 
     private CompletionStage<byte[]> change(ConsoleCall call, UserChange change) {

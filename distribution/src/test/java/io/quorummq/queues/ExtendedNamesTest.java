@@ -15,6 +15,7 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.queues.SharedTenantNode.Jms;
 import io.quorummq.queues.SharedTenantNode.User;
 import io.quorummq.rest.action.NativeRequests;
+import io.quorummq.testing.LongGroup;
 import jakarta.jms.JMSException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -180,6 +181,7 @@ final class ExtendedNamesTest extends SharedNodeTestBase {
 
     @ParameterizedTest
     @EnumSource
+    @LongGroup.Clients
     void whateverCanBeCreatedCanBeOpenedAndDeleted(Origin origin) throws Exception {
         createOpenAndDelete(origin, shared.user("default", ""));
     }

@@ -427,7 +427,6 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         awaitBodies("ticked", "kept");
     }
 
-
     @Test
     void staleDialogRemovesNoKeyThatItHasNotShown() throws Exception {
         addUser("turning", "--tenant acme --send orders");
@@ -440,5 +439,4 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
         ConsoleClient.of(origin().replace("http://", "")).loggedIn(new Credential("turning", "secondKeyOfTheUser"));
     }
-
 }

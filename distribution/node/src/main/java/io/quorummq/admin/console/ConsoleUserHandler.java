@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
-import io.quorummq.core.Revision;
 import io.quorummq.control.protocol.CredentialChange;
+import io.quorummq.core.Revision;
 import io.quorummq.core.artemis.security.RoleGrants;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
@@ -41,13 +41,15 @@ public record ConsoleUserHandler(
         return cluster.users()
                 .thenApply(all -> Json.bytes(Map.of(
                         "userList",
-                        all.stream().map(user -> {
-var members = describe(user);
-if (call.by().isAdministrator()) {
-members.put("keyRevision", keyRevision(user));
-}
-return members;
-}).toList())));
+                        all.stream()
+                                .map(user -> {
+                                    var members = describe(user);
+                                    if (call.by().isAdministrator()) {
+                                        members.put("keyRevision", keyRevision(user));
+                                    }
+                                    return members;
+                                })
+                                .toList())));
     }
 
     private static Map<String, Object> describe(Credential user) {
@@ -132,7 +134,7 @@ return members;
     }
 
     CompletionStage<byte[]> rotateKey(ConsoleCall call) {
-return keyHolder(call).thenCompose(user -> {
+        return keyHolder(call).thenCompose(user -> {
             var overlaps = switch (call.field("overlap")) {
                 case "1" -> true;
                 case "0" -> false;
@@ -153,7 +155,7 @@ return keyHolder(call).thenCompose(user -> {
     }
 
     CompletionStage<byte[]> removeOlderKey(ConsoleCall call) {
-return keyHolder(call)
+        return keyHolder(call)
                 .thenCompose(user -> isOwn(call)
                         ? logins.isValidWith(call.exchange().cookie(), user.withoutOlderKey())
                         : CompletableFuture.completedFuture(true))

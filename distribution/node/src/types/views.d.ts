@@ -84,7 +84,7 @@ interface DialogSpec {
   perform?: (form: Task & { values: Texts; edits: Texts }) => Promise<Ending>;
   danger?: boolean;
   wide?: boolean;
-  /** A later dialog covers this one instead of replacing it. */
+  /** Neither a later dialog nor another screen closes this one. */
   isKept?: boolean;
   /** A conflict closes the dialog, because it cannot show the other change. */
   isSnapshot?: boolean;

@@ -97,8 +97,8 @@ export function Shell({ firstSession, onLogOut }) {
         <${SessionContext.Provider} value=${session}>
           <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant} />
         <//>
-        <${DialogHost} />
       </div>
+      <${DialogHost} key=${session.user} place=${place} />
     </main>
     <${Outcomes} />`;
 }

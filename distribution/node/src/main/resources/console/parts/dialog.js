@@ -42,8 +42,13 @@ export function Dialog({ title, body, submit, danger, wide, isGlobal, isSnapshot
     </dialog>`;
 }
 
-export function DialogHost() {
+/**
+ * Only kept dialogs outlast their screen.
+ * @param {{ place: string }} props
+ */
+export function DialogHost({ place }) {
   const [dialogs, setDialogs] = useState(/** @type {DialogSpec[]} */ ([]));
+  useLayoutEffect(() => setDialogs((open) => open.filter((dialog) => dialog.isKept)), [place]);
   useWindowEvent("dialog", (/** @type {CustomEvent} */ { detail }) =>
     setDialogs((open) => [...open.filter((dialog) => dialog.isKept), detail]),
   );

@@ -46,7 +46,8 @@ addEventListener("beforeunload", (event) => {
  */
 export function outcomeOf({ isUnknown, isConflict, message }) {
   if (isConflict) {
-    const text = "Nothing was done, because someone else has made a change. You now see it, beside any edits of yours.";
+    const text =
+      "Nothing was done, because this has changed in the meantime. You now see the change, beside any edits of yours.";
     return { state: "failed", text };
   }
   return isUnknown

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 
+import { callerOfTenant } from "../api.js";
 import { bytes, count, reasonText, time } from "../format.js";
-import { html, useState } from "../lib/preact.js";
+import { html, useEffect, useState } from "../lib/preact.js";
 import { askToExport } from "../message/files.js";
 import { MoveButtons, Moves, useMayRedrive } from "../message/moves.js";
 import { SearchProgress, useSearch } from "../message/search.js";
@@ -50,9 +51,10 @@ function columnsOf(areDead) {
 
 /**
  * Ticks stay until their messages are moved, because without them the buttons apply to every match.
- * @param {{ queue: QueueRow, selection: Selection, cursor?: string, search: ReturnType<typeof useSearch>, isStale: boolean }} props
+ * @param {{ queue: QueueRow, selection: Selection, cursor?: string, search: ReturnType<typeof useSearch>, isStale: boolean,
+ *   openMessage?: string }} props
  */
-function Results({ queue, selection, cursor, search, isStale }) {
+function Results({ queue, selection, cursor, search, isStale, openMessage }) {
   const { messages, isComplete, hasMore, nextCursor } = search;
   const [ticked, setTicked] = useState(/** @type {Message[]} */ ([]));
   const msgId = ticked.map((message) => message.msgId);
@@ -66,6 +68,7 @@ function Results({ queue, selection, cursor, search, isStale }) {
       untick(ticked.filter((one) => !left.msgList.some((other) => other.msgId === one.msgId)));
     }
   };
+  useEffect(() => !openMessage && untickGone(callerOfTenant()), [openMessage]);
   const hasUnseen = ticked.length === 0 && !selection.sourceQueue && (hasMore || Boolean(cursor));
   const sources = (ticked.length > 0 ? ticked : messages).map((message) => message.sourceQueue);
   const mayRedrive = useMayRedrive(queue.queueName, sources, hasUnseen);
@@ -109,7 +112,7 @@ export function Messages({ queue, parameters }) {
     <${Card}>
       <${SelectionForm} selection=${selection} onEdit=${setStale} problem=${search.error?.status === 400 ? search.error : undefined} />
       <${Results} key=${JSON.stringify(selection)} queue=${queue} selection=${selection} cursor=${cursor}
-        search=${search} isStale=${isStale} />
+        search=${search} isStale=${isStale} openMessage=${message} />
     <//>
     <${Moves} queueName=${queue.queueName} />
     ${message && html`<${MessageDialog} key=${message} queue=${queue} msgId=${message} />`}`;

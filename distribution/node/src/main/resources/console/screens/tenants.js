@@ -29,22 +29,25 @@ const LIMITS = {
 /** @type {(tenant: TenantRow, name: string) => number | undefined} */
 const figure = (tenant, name) => /** @type {number | undefined} */ (tenant[name]);
 
-/** @param {Cluster} [status] */
-function askToCreate(status) {
-  const shards =
-    isSharded(status) &&
+function ShardInput() {
+  const status = useQuery("DescribeCluster", {}, { live: false }).data;
+  return;
+  isSharded(status) &&
     html`
       <${Field} label="Shard" name="shard" as="select">
         <option value="">the one with the fewest tenants</option>
         ${status?.shards.map(({ shard }) => html`<option value=${shard}>Shard ${shard}</option>`)}
       <//>`;
+}
+
+function askToCreate() {
   openDialog({
     title: "New tenant",
     submit: "Create",
     isGlobal: true,
     body: html`
       <${Field} label="Name" name="tenantName" required hint="Lowercase letters, digits and hyphens." />
-      ${shards}
+      <${ShardInput} />
       <div class="pairs">${quantityFields(LIMITS)}</div>`,
     perform: ({ call, edits }) =>
       call("CreateTenant", { ...AS_ONESELF, ...edits }).then(() => `Created tenant ${edits.tenantName}.`),
@@ -157,7 +160,7 @@ const USAGE = [
 ];
 
 /** @param {ScreenProps} props */
-export function Tenants({ session, cluster, tenant }) {
+export function Tenants({ session, tenant }) {
   /** @param {TenantRow} row */
   const buttons = (row) => [
     !row.unavailable && opener("Limits", () => askForLimits(row)),
@@ -177,7 +180,7 @@ export function Tenants({ session, cluster, tenant }) {
   };
   return html`
     <${Heading} title="Tenants" about="Each tenant has its own queues, topics, users and limits.">
-      ${session.managesTenants && opener("New tenant", () => askToCreate(cluster.data), "primary")}
+      ${session.managesTenants && opener("New tenant", askToCreate, "primary")}
     <//>
     ${list(useList("DescribeTenants", AS_ONESELF), view)}`;
 }

@@ -439,4 +439,21 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
         ConsoleClient.of(origin().replace("http://", "")).loggedIn(new Credential("turning", "secondKeyOfTheUser"));
     }
+
+
+    @Test
+    void removalSparesAnotherTenantsUserAndAKeyOutlastsItsScreen() throws Exception {
+        addUser("namesake", "--tenant acme --send orders");
+        show("Users").click("namesake").click("Rotate key…").click("Rotate").awaitText("Copy the key");
+        browser.awaitCondition("!(location.hash = '#/queues?tenant=acme') || document.title.startsWith('Queues')");
+        shownKey();
+
+        browser.click("Users").click("namesake").click("Remove…");
+        run("credential remove namesake");
+        addUser("namesake", "--tenant globex --send orders");
+        browser.click("Remove").awaitText("The tenant no longer has the user namesake.");
+
+        assertThat(run("credential list")).contains("namesake");
+    }
+
 }

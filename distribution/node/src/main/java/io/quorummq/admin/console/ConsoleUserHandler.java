@@ -180,7 +180,14 @@ public record ConsoleUserHandler(
     /** Returns the user that an administrator wants to change. */
     private CompletionStage<Credential> target(ConsoleCall call) {
         requireAdministrator(call);
-        return cluster.user(call.field("user"));
+        var tenant = call.field("tenant");
+        return cluster.user(call.field("user")).thenApply(user -> {
+            // Names are unique in the cluster, so another tenant's user may have taken this one.
+            if (!tenant.isEmpty() && !tenant.equals(user.tenant().value())) {
+                throw ProblemType.USER_NOT_FOUND.because("The tenant no longer has the user " + user.secretId() + ".");
+            }
+            return user;
+        });
     }
 
     /** Works like {@link #target}, but fails if the user's keys are no longer those that the page has shown. */

@@ -440,7 +440,6 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         ConsoleClient.of(origin().replace("http://", "")).loggedIn(new Credential("turning", "secondKeyOfTheUser"));
     }
 
-
     @Test
     void removalSparesAnotherTenantsUserAndAKeyOutlastsItsScreen() throws Exception {
         addUser("namesake", "--tenant acme --send orders");
@@ -455,5 +454,4 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
         assertThat(run("credential list")).contains("namesake");
     }
-
 }

@@ -31,13 +31,14 @@ const figure = (tenant, name) => /** @type {number | undefined} */ (tenant[name]
 
 function ShardInput() {
   const status = useQuery("DescribeCluster", {}, { live: false }).data;
-  return;
-  isSharded(status) &&
+  return (
+    isSharded(status) &&
     html`
       <${Field} label="Shard" name="shard" as="select">
         <option value="">the one with the fewest tenants</option>
         ${status?.shards.map(({ shard }) => html`<option value=${shard}>Shard ${shard}</option>`)}
-      <//>`;
+      <//>`
+  );
 }
 
 function askToCreate() {

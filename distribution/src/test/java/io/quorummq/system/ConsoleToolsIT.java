@@ -188,6 +188,13 @@ final class ConsoleToolsIT extends ShardedConsoleFixture {
     }
 
     @Test
+    void tenantIsCreatedOnTheChosenShard() {
+        show("Tenants").click("New tenant…").fill("tenantName", "hooli");
+
+        browser.choose("Shard 1").click("Create").awaitText("hooli 1 0");
+    }
+
+    @Test
     void previewShowsWhenEachAttemptHappens() throws Exception {
         createQueue("retried");
 

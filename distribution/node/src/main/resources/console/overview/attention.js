@@ -60,13 +60,16 @@ function troublesOfNode(node, status) {
 function troublesOfCluster(status, outboxes) {
   /** @type {(shard: string | number, trouble: string) => View} */
   const line = (shard, trouble) => html`<a href=${link("shards")}>Shard ${shard}</a> ${trouble}.`;
+  /** @param {Shard} shard */
+  const isShort = ({ shard, replicas }) =>
+    status.placement?.underReplicated.includes(Number(shard)) || replicas.some(({ role }) => role === "unknown");
   /** @param {Outbox} outbox */
   const stalled = ({ address, target, oldestMillis }) => html`
     Messages for ${address} have waited in an <a href=${link("shards")}>outbox</a> for ${duration(oldestMillis / 1000)} to
     reach shard ${target}.`;
   return [
     ...(isSharded(status) ? leaderless(status).map(({ shard }) => line(shard, "has no leader")) : []),
-    ...(status.placement?.underReplicated.map((shard) => line(shard, "is under-replicated")) ?? []),
+    ...(isSharded(status) ? status.shards.filter(isShort).map(({ shard }) => line(shard, "is under-replicated")) : []),
     ...nodesOf(status).flatMap((node) => troublesOfNode(node, status)),
     ...status.warnings,
     ...outboxes

@@ -50,13 +50,14 @@ function columnsOf(areDead) {
 }
 
 /**
- * Ticks stay until their messages are moved, because without them the buttons apply to every match.
+ * Without ticks, the buttons apply to every match. They therefore wait for the user if the last ticked message has gone.
  * @param {{ queue: QueueRow, selection: Selection, cursor?: string, search: ReturnType<typeof useSearch>, isStale: boolean,
  *   openMessage?: string }} props
  */
 function Results({ queue, selection, cursor, search, isStale, openMessage }) {
   const { messages, isComplete, hasMore, nextCursor } = search;
   const [ticked, setTicked] = useState(/** @type {Message[]} */ ([]));
+  const [hasLostTicks, setLostTicks] = useState(false);
   const msgId = ticked.map((message) => message.msgId);
   /** @param {Message[]} these */
   const untick = (these) => setTicked((all) => all.filter((one) => !these.some((other) => other.msgId === one.msgId)));
@@ -65,6 +66,7 @@ function Results({ queue, selection, cursor, search, isStale, openMessage }) {
     const parameters = { queueName: queue.queueName, msgId, limit: IDS_MAX, bodyLength: 0 };
     const left = msgId.length > 0 && (await call("BrowseMessages", parameters).catch(() => null));
     if (left && !left.more) {
+      setLostTicks(left.msgList.length === 0);
       untick(ticked.filter((one) => !left.msgList.some((other) => other.msgId === one.msgId)));
     }
   };
@@ -91,10 +93,16 @@ function Results({ queue, selection, cursor, search, isStale, openMessage }) {
       <span class="muted">${ticked.length > 0 ? count(ticked.length, "selected message") : "Every match in the queue"}:</span>
       ${ticked.length > IDS_MAX ? html`<b>Tick at most ${IDS_MAX}, or search for the messages instead.</b>` : actions}
     </div>`;
+  const widen = html`
+    <div class="row end">
+      <span class="muted">The ticked messages have left the queue.</span>
+      <button onClick=${() => setLostTicks(false)}>Select every match</button>
+    </div>`;
+  const bar = hasLostTicks && ticked.length === 0 ? widen : buttons;
   const empty = cursor ? "No further message matches." : "No message matches.";
   return html`
     ${search.error?.status !== 400 && html`<${SearchProgress} search=${search} />`}
-    ${isStale ? html`<p class="muted">Press Search to apply your conditions.</p>` : messages.length > 0 && buttons}
+    ${isStale ? html`<p class="muted">Press Search to apply your conditions.</p>` : messages.length > 0 && bar}
     ${(messages.length > 0 || isComplete) && table([ticks, ...columnsOf(areDead)], messages, { keyOf: (row) => row.msgId, empty })}
     <div class="row end">
       ${cursor && html`<a href=${refined({ cursor: "" })}>First page</a>`}

@@ -68,7 +68,7 @@ export function askToAdd() {
  */
 function Settings({ listed, children }) {
   const { data } = useQuery("DescribeUsers", {}, { live: false });
-  const user = data?.userList.find((one) => one.user === listed.user) ?? listed;
+  const user = data?.userList.find((one) => one.user === listed.user && one.tenant === listed.tenant) ?? listed;
   return html`<${Revision} of=${user} />${children(user)}`;
 }
 

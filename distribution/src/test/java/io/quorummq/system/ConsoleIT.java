@@ -607,7 +607,10 @@ final class ConsoleIT {
         others.get(1).kill();
         browser.awaitText("There is no leader for shards 0, 1.", "may be incomplete", "Shard 1 unavailable");
         logIn(here, OPERATOR)
-                .awaitText("Shard 1 has no leader.", here.label() + " (shards 0, 1): knows no leader")
+                .awaitText(
+                        "Shard 0 is under-replicated.",
+                        "Shard 1 has no leader.",
+                        here.label() + " (shards 0, 1): knows no leader")
                 .awaitText("(list incomplete)");
     }
 

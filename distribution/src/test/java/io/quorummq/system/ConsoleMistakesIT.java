@@ -422,7 +422,8 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         browser.click("Discard…")
                 .awaitText("Selected 1 message")
                 .click("Discard")
-                .awaitText("Every match in the queue");
+                .awaitText("The ticked messages have left the queue.")
+                .awaitNoText("Discard…");
 
         awaitBodies("ticked", "kept");
     }

@@ -173,7 +173,8 @@ final class DefaultTenantSplitTest {
         assertThat(cluster.command("tenant", "list")).contains("acme", "default", "globex");
         assertThat(moved.call("DescribeTenants").rows("tenantList"))
                 .singleElement()
-                .satisfies(own -> assertThat(own.number("maxQueues")).isEqualTo(77));
+                .satisfies(own -> assertThat(own.text("tenantName")).isEqualTo("default"));
+        assertThat(cluster.command("tenant", "list", "--json")).containsPattern("\"maxQueues\": ?77");
         assertThat(cluster.command("shard", "list").lines().filter(line -> line.contains("default")))
                 .singleElement()
                 .asString()

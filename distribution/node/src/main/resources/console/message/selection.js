@@ -109,6 +109,15 @@ export function SelectionSummary({ selection }) {
 }
 
 /**
+ * Selects these messages. The time leaves out a later copy, such as an edited one, which an ID would select too.
+ * @param {Message[]} messages
+ */
+export function exactly(messages) {
+  const latest = Math.max(...messages.map((message) => message.enqueuedMillis));
+  return { msgId: messages.map((message) => message.msgId), untilMillis: `${latest + 1}` };
+}
+
+/**
  * Narrows a selection to the IDs of its matches if they fit into a request, so that no other message can take the place
  * of one.
  * @param {{ selection: Selection }} props
@@ -118,11 +127,12 @@ function Matches({ selection }) {
   if (search.isComplete && search.hasMore) {
     return html`<${ManyMatches} selection=${selection} />`;
   }
-  const msgId = search.messages.map((message) => message.msgId);
+  // Only a search has a state. A ticked or open message does not stand for the copies of which it is the origin.
+  const found = search.messages.filter((message) => selection.state || selection.msgId?.includes(message.msgId));
   return html`
-    ${countOf(search)}
+    ${countOf({ ...search, matches: found.length })}
     <${Awaits} data=${search.isComplete} />
-    ${msgId.length > 0 && html`<input type="hidden" name="shown" value=${JSON.stringify({ ...selection, msgId })} />`}`;
+    ${found.length > 0 && html`<input type="hidden" name="shown" value=${JSON.stringify({ ...selection, ...exactly(found) })} />`}`;
 }
 
 /** @param {{ selection: Selection }} props */

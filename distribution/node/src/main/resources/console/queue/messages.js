@@ -66,8 +66,9 @@ function Results({ queue, selection, cursor, search, isStale, openMessage }) {
     const parameters = { queueName: queue.queueName, msgId, limit: IDS_MAX, bodyLength: 0 };
     const left = msgId.length > 0 && (await call("BrowseMessages", parameters).catch(() => null));
     if (left && !left.more) {
-      setLostTicks(left.msgList.length === 0);
-      untick(ticked.filter((one) => !left.msgList.some((other) => other.msgId === one.msgId)));
+      const gone = ticked.filter((one) => !left.msgList.some((other) => other.msgId === one.msgId));
+      setLostTicks(gone.length === ticked.length);
+      untick(gone);
     }
   };
   useEffect(() => !openMessage && untickGone(callerOfTenant()), [openMessage]);
@@ -77,8 +78,12 @@ function Results({ queue, selection, cursor, search, isStale, openMessage }) {
   /** @type {(label: string, these: Message[]) => View} */
   const box = (label, these) => {
     const missing = these.filter((message) => !msgId.includes(message.msgId));
+    const toggle = () => {
+      setLostTicks(false);
+      return missing.length === 0 ? untick(these) : setTicked([...ticked, ...missing]);
+    };
     return html`<input type="checkbox" aria-label=${label} checked=${missing.length === 0}
-      onChange=${() => (missing.length === 0 ? untick(these) : setTicked([...ticked, ...missing]))} />`;
+      onChange=${toggle} />`;
   };
   /** @type {Column<Message>} */
   const ticks = { head: box("Select this page", messages), cell: (row) => box(`Select ${row.msgId}`, [row]) };

@@ -455,4 +455,31 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
         assertThat(run("credential list")).contains("namesake");
     }
+
+    @Test
+    void neitherATickNorAnEditTakesAColleaguesReplacement() {
+        createQueue("replaced", "kept");
+        var first =
+                call("SendMessage", "queueName", "replaced", "msgBody", "first").text("msgId");
+        var second = call("SendMessage", "queueName", "replaced", "msgBody", "second")
+                .text("msgId");
+        showQueue("replaced").click("Messages").clickFirst("first", "input");
+        replace(first, "theirs");
+        awaitBodies("replaced", "kept", "second", "theirs");
+        browser.click("Discard…")
+                .awaitText("Selected 0 messages")
+                .awaitNoText("at least")
+                .click("Cancel");
+
+        browser.clickFirst("second", "button").click("Edit…").fill("msgBody", "mine");
+        replace(second, "also theirs");
+        awaitBodies("replaced", "kept", "theirs", "also theirs");
+        browser.click("Save").awaitText("left the queue");
+
+        awaitBodies("replaced", "kept", "theirs", "also theirs");
+    }
+
+    private static void replace(String id, String body) {
+        call("MoveMessages", "queueName", "replaced", "targetQueue", "replaced", "msgId.1", id, "msgBody", body);
+    }
 }

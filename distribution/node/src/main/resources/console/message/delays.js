@@ -17,11 +17,22 @@ const DELAY = { label: "Deliver in", units: SECONDS, unset: "", hint: "From now,
 export function delayButtons(queueName, { msgId, dueMillis }) {
   const subject = `message ${msgId} of ${nameText(queueName)}`;
   const due = html`<p>It is due at ${time(dueMillis)}. Its copies in the queues of other subscribers stay as they are.</p>`;
+  /**
+   * The ID alone would also select an edited copy, which ReadMessageBody does not accept.
+   * @param {Caller} call
+   */
+  const requireSame = (call) =>
+    call("ReadMessageBody", { queueName, msgId, offset: Number.MAX_SAFE_INTEGER }).catch((error) => {
+      if (error.status !== 413) {
+        throw error;
+      }
+    });
   /** @type {(call: Caller, delaySeconds: string) => Promise<string>} */
   const reschedule = async (call, delaySeconds) => {
     if (delaySeconds === "") {
       throw new CallError("Enter a delay.", { parameter: "delaySeconds" });
     }
+    await requireSame(call);
     await call("RescheduleMessage", { queueName, msgId, delaySeconds });
     return `The message is due ${delaySeconds === "0" ? "now" : `in ${quantityText(DELAY, delaySeconds)}`}.`;
   };
@@ -44,7 +55,11 @@ export function delayButtons(queueName, { msgId, dueMillis }) {
       submit: "Delete the message",
       danger: true,
       body: html`<p>This permanently deletes the message.</p>${due}`,
-      perform: ({ call }) => call("CancelMessage", { queueName, msgId }).then(() => "Deleted the message."),
+      perform: async ({ call }) => {
+        await requireSame(call);
+        await call("CancelMessage", { queueName, msgId });
+        return "Deleted the message.";
+      },
     },
   };
   return Object.entries(dialogs).map(([label, spec]) =>

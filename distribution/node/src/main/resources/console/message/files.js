@@ -67,7 +67,7 @@ export function askToExport(selection) {
           ];
         } while (cursor);
         if (exported === 0) {
-          throw new CallError("The messages have left the queue or the selection, so no file was saved.");
+          throw new CallError("The messages have changed or left the queue, so no file was saved.");
         }
       }
       task.detach();
@@ -77,7 +77,7 @@ export function askToExport(selection) {
       return gone > 0
         ? {
             state: "partly done",
-            text: `${text} ${count(gone, "message")} had left the queue or the selection.`,
+            text: `${text} ${count(gone, "message")} had changed or left the queue.`,
           }
         : text;
     },

@@ -42,7 +42,7 @@ function outcomeOf({ kind, state, moved, skipped, problem }, expected = 0, past 
     state === "cancelled" && "It was stopped, and the other messages stay.",
     state === "failed" && "It failed, and the other messages stay.",
     skipped > 0 && `Skipped ${count(skipped, "message")}.`,
-    gone > 0 && `${count(gone, "message")} had left the queue or the selection.`,
+    gone > 0 && `${count(gone, "message")} had changed or left the queue.`,
     problem && `Cause: ${sentence(problem)}`,
   ].filter(Boolean);
   const text = [`${past} ${count(moved, "message")}.`, ...troubles].join(" ");

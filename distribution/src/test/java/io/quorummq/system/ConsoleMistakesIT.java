@@ -479,6 +479,26 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         awaitBodies("replaced", "kept", "theirs", "also theirs");
     }
 
+    @Test
+    void cancelingADeliverySparesAColleaguesReplacement() {
+        createQueue("postponed");
+        var id = call("SendMessage", "queueName", "postponed", "msgBody", "first", "delaySeconds", "600")
+                .text("msgId");
+        showQueue("postponed").click("Messages").clickFirst("first", "button").click("Cancel delivery…");
+        call("MoveMessages", "queueName", "postponed", "targetQueue", "postponed", "msgId.1", id, "msgBody", "theirs");
+        await().atMost(TestCluster.PATIENCE)
+                .until(() -> call("BrowseMessages", "queueName", "postponed", "state", "all")
+                        .members()
+                        .toString()
+                        .contains("theirs"));
+
+        browser.click("Delete the message").awaitText("The queue has no such message");
+
+        assertThat(call("BrowseMessages", "queueName", "postponed", "state", "all")
+                        .objects("msgList"))
+                .hasSize(1);
+    }
+
     private static void replace(String id, String body) {
         call("MoveMessages", "queueName", "replaced", "targetQueue", "replaced", "msgId.1", id, "msgBody", body);
     }

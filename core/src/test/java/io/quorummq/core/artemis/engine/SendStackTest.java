@@ -90,12 +90,18 @@ final class SendStackTest {
         return STACKS.stream().filter(stack -> stack.contains(type));
     }
 
-    /** Returns our classes on this thread's stack, outermost first. Our consecutive frames of one source file are one entry. */
+    /**
+     * Returns our classes on this thread's stack, outermost first. Our consecutive frames of one source file are one entry.
+     * A storage callback begins a stack of its own: it runs on the sender's thread only if the write was faster than the sender.
+     */
     private static List<String> enteredClasses() {
         var entered = new ArrayList<String>();
         for (var frame : new Throwable().getStackTrace()) {
             var type = frame.getClassName().replaceFirst("\\$.*", "");
             var name = type.substring(type.lastIndexOf('.') + 1);
+            if (name.equals("StorageCallback")) {
+                break;
+            }
             if (type.startsWith("io.quorummq.") && !name.contains("Test") && entered.indexOf(name) != 0) {
                 entered.add(0, name);
             }

@@ -72,12 +72,13 @@ record SubscriberValidator(
         // Artemis binds wildcard subscribers to a topic without other subscribers only when it first routes to it.
         server.getPostOffice().getAddressManager().getBindingsForRoutingAddress(topic);
         var subscribers = of(topic);
+        var name = policy.ownerOf(topic.toString()).nameOf(topic.toString());
         if (subscribers.isEmpty()) {
-            throw CmqError.NO_SUBSCRIPTION.because("topicName", topic);
+            throw CmqError.NO_SUBSCRIPTION.because("topicName", name);
         }
         if (!messages.stream()
                 .allMatch(message -> subscribers.stream().anyMatch(subscriber -> accepts(subscriber, message)))) {
-            throw CmqError.NOBODY_MATCHES.because("topicName", topic);
+            throw CmqError.NOBODY_MATCHES.because("topicName", name);
         }
     }
 

@@ -17,23 +17,14 @@ const DELAY = { label: "Deliver in", units: SECONDS, unset: "", hint: "From now,
 export function delayButtons(queueName, { msgId, dueMillis }) {
   const subject = `message ${msgId} of ${nameText(queueName)}`;
   const due = html`<p>It is due at ${time(dueMillis)}. Its copies in the queues of other subscribers stay as they are.</p>`;
-  /**
-   * The ID alone would also select an edited copy, which ReadMessageBody does not accept.
-   * @param {Caller} call
-   */
-  const requireSame = (call) =>
-    call("ReadMessageBody", { queueName, msgId, offset: Number.MAX_SAFE_INTEGER }).catch((error) => {
-      if (error.status !== 413) {
-        throw error;
-      }
-    });
+  const target = { queueName, msgId, exact: "1" };
   /** @type {(call: Caller, delaySeconds: string) => Promise<string>} */
   const reschedule = async (call, delaySeconds) => {
     if (delaySeconds === "") {
       throw new CallError("Enter a delay.", { parameter: "delaySeconds" });
     }
-    await requireSame(call);
-    await call("RescheduleMessage", { queueName, msgId, delaySeconds });
+
+    await call("RescheduleMessage", { ...target, delaySeconds });
     return `The message is due ${delaySeconds === "0" ? "now" : `in ${quantityText(DELAY, delaySeconds)}`}.`;
   };
   /** @type {Record<string, DialogSpec>} */
@@ -56,8 +47,7 @@ export function delayButtons(queueName, { msgId, dueMillis }) {
       danger: true,
       body: html`<p>This permanently deletes the message.</p>${due}`,
       perform: async ({ call }) => {
-        await requireSame(call);
-        await call("CancelMessage", { queueName, msgId });
+        await call("CancelMessage", target);
         return "Deleted the message.";
       },
     },

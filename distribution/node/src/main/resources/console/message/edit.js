@@ -63,7 +63,7 @@ export function askToEdit(queueName, message) {
       if (body.msgBody === undefined && !changes.properties && changes.removeProperty.length === 0) {
         throw new CallError("You have not changed anything.");
       }
-      const target = { queueName, ...exactly([message]), targetQueue: sourceQueue ? undefined : queueName };
+      const target = { queueName, ...exactly([msgId]), targetQueue: sourceQueue ? undefined : queueName };
       const move = await task.call("MoveMessages", { ...target, ...body, ...changes });
       // The dialog keeps the edit until the move has ended, because a plugin may still reject it.
       const outcome = await follow({ ...task, detach() {} }, move, { expected: 1, past: "Replaced" });

@@ -12,7 +12,7 @@ import { SearchProgress, useSearch } from "./search.js";
 
 /**
  * @typedef {{ queueName: string, msgId?: string[], state?: string, text?: string, selector?: string,
- *   sourceQueue?: string, reason?: string, fromMillis?: string, untilMillis?: string }} Selection
+ *   sourceQueue?: string, reason?: string, fromMillis?: string, untilMillis?: string, exact?: string }} Selection
  */
 
 export const IDS_MAX = 100;
@@ -109,12 +109,11 @@ export function SelectionSummary({ selection }) {
 }
 
 /**
- * Selects these messages. The time leaves out a later copy, such as an edited one, which an ID would select too.
- * @param {Message[]} messages
+ * Selects these messages, but no copy, such as an edited one, which an ID alone would select too.
+ * @param {string[]} msgId
  */
-export function exactly(messages) {
-  const latest = Math.max(...messages.map((message) => message.enqueuedMillis));
-  return { msgId: messages.map((message) => message.msgId), untilMillis: `${latest + 1}` };
+export function exactly(msgId) {
+  return { msgId, exact: "1" };
 }
 
 /**
@@ -123,12 +122,12 @@ export function exactly(messages) {
  * @param {{ selection: Selection }} props
  */
 function Matches({ selection }) {
-  const search = useSearch({ ...selection, limit: IDS_MAX, bodyLength: 0 });
+  // Only a search has a state. A ticked or open message does not stand for the copies of which it is the origin.
+  const search = useSearch({ ...selection, exact: selection.state ? "0" : "1", limit: IDS_MAX, bodyLength: 0 });
   if (search.isComplete && search.hasMore) {
     return html`<${ManyMatches} selection=${selection} />`;
   }
-  // Only a search has a state. A ticked or open message does not stand for the copies of which it is the origin.
-  const found = search.messages.filter((message) => selection.state || selection.msgId?.includes(message.msgId));
+  const found = search.messages.map((message) => message.msgId);
   return html`
     ${countOf({ ...search, matches: found.length })}
     <${Awaits} data=${search.isComplete} />

@@ -31,8 +31,11 @@ function buttons(group) {
 }
 
 /** @param {DeadLetterGroup} group */
-function failuresOf({ failures = {} }) {
-  const kinds = Object.entries(failures).toSorted(([, one], [, other]) => other - one);
+function failuresOf({ count, failures = {} }) {
+  const unrecorded = count - Object.values(failures).reduce((sum, letters) => sum + letters, 0);
+  const kinds = Object.entries({ ...failures, "none recorded": unrecorded })
+    .filter(([, letters]) => letters > 0)
+    .toSorted(([, one], [, other]) => other - one);
   return badges(kinds.map(([kind, letters]) => `${kind}: ${number(letters)}`));
 }
 

@@ -499,6 +499,21 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                 .hasSize(1);
     }
 
+    @Test
+    void editIsSavedAfterAColleagueHasRescheduledTheMessage() {
+        createQueue("rescheduled");
+        var id = call("SendMessage", "queueName", "rescheduled", "msgBody", "first", "delaySeconds", "600")
+                .text("msgId");
+        showQueue("rescheduled")
+                .click("Messages")
+                .clickFirst("first", "button")
+                .click("Edit…")
+                .fill("msgBody", "mine");
+        call("RescheduleMessage", "queueName", "rescheduled", "msgId", id, "delaySeconds", "900");
+
+        browser.click("Save").awaitText("Replaced 1 message");
+    }
+
     private static void replace(String id, String body) {
         call("MoveMessages", "queueName", "replaced", "targetQueue", "replaced", "msgId.1", id, "msgBody", body);
     }

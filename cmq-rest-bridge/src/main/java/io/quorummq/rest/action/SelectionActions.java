@@ -36,7 +36,7 @@ public final class SelectionActions {
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
     private static final Pattern NEWER = Pattern.compile(
-            "text|fromMillis|untilMillis|cursor|msgBody|properties|removeProperty.*|ifRevision.*|clearFilterTags");
+            "exact|text|fromMillis|untilMillis|cursor|msgBody|properties|removeProperty.*|ifRevision.*|clearFilterTags");
 
     private SelectionActions() {}
 

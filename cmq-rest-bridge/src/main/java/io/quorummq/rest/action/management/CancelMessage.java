@@ -18,7 +18,7 @@ public final class CancelMessage implements Action {
     public CompletionStage<Reply> perform(CmqQueueService queues, RequestParams params, Caller caller) {
         var id = MoveParams.id(params.required("msgId"));
         return queues.management()
-                .cancelDelayed(params.required("queueName"), id)
+                .cancelDelayed(params.required("queueName"), id, MoveParams.isExact(params))
                 .thenApply(isFound -> reply(id, isFound));
     }
 

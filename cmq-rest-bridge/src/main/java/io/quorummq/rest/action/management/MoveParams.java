@@ -27,6 +27,7 @@ final class MoveParams {
     static MessageSelection selection(RequestParams params) {
         return new MessageSelection(
                 ids(params),
+                isExact(params),
                 params.text("state")
                         .map(labels -> MessageState.parse("state", labels))
                         .orElse(Set.of()),
@@ -39,6 +40,10 @@ final class MoveParams {
                         params.within("untilMillis", 0, Long.MAX_VALUE).orElse(Long.MAX_VALUE)),
                 "",
                 TenantName.DEFAULT);
+    }
+
+    static boolean isExact(RequestParams params) {
+        return params.within("exact", 0, 1).orElse(0) == 1;
     }
 
     private static String text(RequestParams params) {

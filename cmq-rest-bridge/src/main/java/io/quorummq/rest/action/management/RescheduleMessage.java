@@ -19,7 +19,7 @@ public final class RescheduleMessage implements Action {
         var seconds = params.within("delaySeconds", 0, queues.limits().delay().toSeconds())
                 .orElseThrow(() -> CmqError.MISSING_PARAMETER.naming("delaySeconds"));
         return queues.management()
-                .reschedule(params.required("queueName"), id, Duration.ofSeconds(seconds))
+                .reschedule(params.required("queueName"), id, MoveParams.isExact(params), Duration.ofSeconds(seconds))
                 .thenApply(isFound -> CancelMessage.reply(id, isFound));
     }
 

@@ -9,6 +9,7 @@ import java.util.Set;
  * Selects the messages that meet all the given criteria. An empty criterion matches every message.
  *
  * @param ids matches a message's own ID or its origin ID
+ * @param isExact only a message's own ID matches, so that a copy, such as an edited one, is left alone
  * @param states if empty, every state for a selection with IDs, and otherwise only visible messages
  * @param sourceQueue the queue from which the messages were dead-lettered
  * @param reason the reason why they were dead-lettered
@@ -19,6 +20,7 @@ import java.util.Set;
  */
 public record MessageSelection(
         Set<Long> ids,
+        boolean isExact,
         Set<MessageState> states,
         String sourceQueue,
         String reason,
@@ -45,17 +47,33 @@ public record MessageSelection(
     }
 
     public MessageSelection(Set<Long> ids, String sourceQueue, String reason, String selector) {
-        this(ids, Set.of(), sourceQueue, reason, selector, "", TimeRange.ALWAYS, "", TenantName.DEFAULT);
+        this(ids, false, Set.of(), sourceQueue, reason, selector, "", TimeRange.ALWAYS, "", TenantName.DEFAULT);
+    }
+
+    /** Selects the message with this ID of its own, in any state. */
+    public static MessageSelection ofExactly(long id) {
+        return new MessageSelection(
+                Set.of(id), true, Set.of(), "", "", "", "", TimeRange.ALWAYS, "", TenantName.DEFAULT);
     }
 
     /** Selects the delayed message with this ID, of the given sender unless that is empty. */
-    public static MessageSelection ofDelayed(long id, String sender) {
+    public static MessageSelection ofDelayed(long id, boolean isExact, String sender) {
         return new MessageSelection(
-                Set.of(id), Set.of(MessageState.DELAYED), "", "", "", "", TimeRange.ALWAYS, sender, TenantName.DEFAULT);
+                Set.of(id),
+                isExact,
+                Set.of(MessageState.DELAYED),
+                "",
+                "",
+                "",
+                "",
+                TimeRange.ALWAYS,
+                sender,
+                TenantName.DEFAULT);
     }
 
     MessageSelection withTenant(TenantName asking) {
-        return new MessageSelection(ids, states, sourceQueue, reason, selector, text, enqueued, sender, asking);
+        return new MessageSelection(
+                ids, isExact, states, sourceQueue, reason, selector, text, enqueued, sender, asking);
     }
 
     /** Returns whether the selection is restricted to dead letters. */

@@ -49,10 +49,10 @@ public interface QueueManagement {
     CompletionStage<MessageImport.Progress> importLines(String queue, MessageImport request);
 
     /** Deletes a delayed message, and completes with false if there is none. Its sender needs only the permission to send. */
-    CompletionStage<Boolean> cancelDelayed(String queue, long id);
+    CompletionStage<Boolean> cancelDelayed(String queue, long id, boolean isExact);
 
     /** Works like {@link #cancelDelayed}, but gives the message a new delay. */
-    CompletionStage<Boolean> reschedule(String queue, long id, Duration delay);
+    CompletionStage<Boolean> reschedule(String queue, long id, boolean isExact, Duration delay);
 
     /** Returns the most recent dead-letter counts immediately, and starts a recount if they are out of date. */
     CompletionStage<DeadLetterGroups> deadLetters();

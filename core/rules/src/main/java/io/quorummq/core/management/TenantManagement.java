@@ -71,13 +71,13 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     }
 
     @Override
-    public CompletionStage<Boolean> cancelDelayed(String queue, long id) {
-        return byAddress.cancelDelayed(addressOf(queue), id);
+    public CompletionStage<Boolean> cancelDelayed(String queue, long id, boolean isExact) {
+        return byAddress.cancelDelayed(addressOf(queue), id, isExact);
     }
 
     @Override
-    public CompletionStage<Boolean> reschedule(String queue, long id, Duration delay) {
-        return byAddress.reschedule(addressOf(queue), id, delay);
+    public CompletionStage<Boolean> reschedule(String queue, long id, boolean isExact, Duration delay) {
+        return byAddress.reschedule(addressOf(queue), id, isExact, delay);
     }
 
     @Override

@@ -115,18 +115,18 @@ record ArtemisManagement(
     }
 
     @Override
-    public CompletionStage<Boolean> cancelDelayed(String name, long id) {
-        return changeDelayed(MessageMove.Kind.DISCARD, name, id, null);
+    public CompletionStage<Boolean> cancelDelayed(String name, long id, boolean isExact) {
+        return changeDelayed(MessageMove.Kind.DISCARD, name, id, isExact, null);
     }
 
     @Override
-    public CompletionStage<Boolean> reschedule(String name, long id, Duration delay) {
-        return changeDelayed(MessageMove.Kind.RESCHEDULE, name, id, new MessageChange.Delay(delay));
+    public CompletionStage<Boolean> reschedule(String name, long id, boolean isExact, Duration delay) {
+        return changeDelayed(MessageMove.Kind.RESCHEDULE, name, id, isExact, new MessageChange.Delay(delay));
     }
 
     private CompletionStage<Boolean> changeDelayed(
-            MessageMove.Kind kind, String name, long id, @Nullable MessageChange change) {
-        var selection = MessageSelection.ofDelayed(id, operator.mayConsume(name) ? "" : operator.userId());
+            MessageMove.Kind kind, String name, long id, boolean isExact, @Nullable MessageChange change) {
+        var selection = MessageSelection.ofDelayed(id, isExact, operator.mayConsume(name) ? "" : operator.userId());
         var request = new MessageMove.Request(kind, name, selection, "", 1, Integer.MAX_VALUE, change);
         var job = new RunningMove(request, operator, RemoteQueues.NONE, transfers, searches);
         return running.runUnlisted(job).thenApply(move -> {

@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.activemq.artemis.api.core.Message;
@@ -32,7 +31,7 @@ record BodyReader(MessageSearch.Context context, Queue queue, long id, long offs
     private static final long BODY_BYTES_MAX = 32 << 20;
 
     CompletionStage<Optional<BodyPart>> run(String cursor) {
-        var search = new Search(new MessageSelection(Set.of(id), "", "", ""), cursor, 0, Integer.MAX_VALUE);
+        var search = new Search(MessageSelection.ofExactly(id), cursor, 0, Integer.MAX_VALUE);
         return new MessageSearch<>(context, queue, search, this::add)
                 .run()
                 .thenCompose(found -> found.messages().isEmpty() && found.hasMore()
@@ -41,11 +40,9 @@ record BodyReader(MessageSearch.Context context, Queue queue, long id, long offs
                                 found.messages().stream().findFirst()));
     }
 
-    /** Skips the copies that only have this ID as their origin, and ends the search at the message. */
+    /** Ends the search at the message. */
     private boolean add(FoundMessage found, List<BodyPart> results) {
-        if (found.id() != id) {
-            return true;
-        }
+
         var window = new Window(offset);
         try {
             var encoding = write(found.message(), window);

@@ -87,6 +87,7 @@ public final class MessageSelector implements Predicate<FoundMessage> {
     }
 
     private boolean hasId(Message message, long id) {
-        return selection.ids().contains(id) || selection.ids().contains(MessageIds.origin(message, id));
+        return selection.ids().contains(id)
+                || (!selection.isExact() && selection.ids().contains(MessageIds.origin(message, id)));
     }
 }

@@ -133,6 +133,7 @@ final class MessageMoveTest {
         assertThat(browse("orders", where("n = 7"), 0).get(0).properties()).containsEntry("n", "7");
         var delayed = new MessageSelection(
                 Set.of(),
+                false,
                 Set.of(MessageState.DELAYED),
                 "",
                 "",

@@ -38,7 +38,7 @@ export function delayButtons(queueName, { msgId, dueMillis }) {
     Reschedule: {
       title: `Reschedule ${subject}`,
       submit: "Reschedule",
-      body: [due, quantityFields({ delaySeconds: DELAY })],
+      body: [due, html`<p>It then counts as enqueued now.</p>`, quantityFields({ delaySeconds: DELAY })],
       perform: ({ call, values }) => reschedule(call, values.delaySeconds),
     },
     "Cancel delivery": {

@@ -159,7 +159,8 @@ async function importLines({ call, detach, progress }, target, file) {
     return { state: isUnknown ? "unknown" : imported > 0 ? "partly done" : "failed", text };
   }
   const earlier = ` Skipped ${count(skipped, "line")} of an earlier import. To store them again, give a new import ID.`;
-  const repeated = unsure > 0 ? ` After a lost response, ${count(unsure, "more line")} turned out to be stored.` : "";
+  const either = ` A response was lost: ${count(unsure, "more line")} had been stored, by that request or by an earlier import of this file. Check the queue.`;
+  const repeated = unsure > 0 ? either : "";
   const text = `Imported ${count(imported, "message")}.${repeated}${skipped > 0 ? earlier : ""}`;
   if (position < file.size) {
     return { state: "partly done", text: `${text} It was stopped. ${again}` };

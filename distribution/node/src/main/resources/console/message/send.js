@@ -92,13 +92,16 @@ export function askToPublish(topicName) {
       <${MessageInputs}>
         <${Field} label="Tags (comma-separated)" name="tags" parameter="msgTag" />
         <${Field} label="Routing key" name="routingKey" />
-        <${Field} label="Deduplication ID" name="deduplicationId" />
+        <${Field} label="Deduplication ID" name="deduplicationId"
+          hint="If the topic has had this ID before, nothing is published." />
         ${quantityFields(DELAY)}
       <//>`,
     perform: async (form) => {
       const msgTag = form.values.tags.match(/[^,\s]([^,]*[^,\s])?/g) ?? [];
       const { msgId } = await form.call("PublishMessage", { topicName, msgTag, ...(await messageParameters(form)) });
-      return `Published message ${msgId}.`;
+      return form.values.deduplicationId
+        ? `The topic has accepted message ${msgId}. If it had this deduplication ID before, that is the earlier message, and this one was dropped.`
+        : `Published message ${msgId}.`;
     },
   });
 }

@@ -66,7 +66,7 @@ function parse(quantity, input) {
   const value = Number((Number(digits.replaceAll(",", "")) * size).toFixed(6));
   if (!(quantity.isDecimal ? Number.isFinite(value) : Number.isSafeInteger(value))) {
     const names = new Intl.ListFormat("en", { type: "disjunction" }).format(units.map(([, plural]) => plural));
-    const kind = quantity.isDecimal ? "number" : "whole number";
+    const kind = quantity.isDecimal || units.length > 1 ? "number" : "whole number";
     throw new CallError(`"${input}" is not valid. Enter a ${kind}${names && ` of ${names}`}.`);
   }
   return `${value}`;

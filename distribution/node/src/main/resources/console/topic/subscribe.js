@@ -89,17 +89,20 @@ export function askToSubscribe(topicName) {
 }
 
 /**
+ * Reads a listed subscription again.
+ * @param {SubscriptionRow} listed
+ */
+export function useCurrent({ topicName, subscriptionName }, live = false) {
+  const query = useQuery("DescribeSubscriptions", { topicName, searchWord: subscriptionName, limit: 1000 }, { live });
+  return { query, row: query.data?.subscriptionList.find((one) => one.subscriptionName === subscriptionName) };
+}
+
+/**
  * After a conflict, the inputs follow the subscription's new settings.
  * @param {{ listed: SubscriptionRow }} props
  */
 function ChangeInputs({ listed }) {
-  const { topicName, subscriptionName } = listed;
-  const query = useQuery(
-    "DescribeSubscriptions",
-    { topicName, searchWord: subscriptionName, limit: 1000 },
-    { live: false },
-  );
-  const row = query.data?.subscriptionList.find((one) => one.subscriptionName === subscriptionName) ?? listed;
+  const row = useCurrent(listed).row ?? listed;
   const initial = Object.fromEntries([...Object.keys(DEFAULTS), "owner"].map((name) => [name, `${row[name] ?? ""}`]));
   return html`
     <${Revision} of=${row} />

@@ -3,12 +3,13 @@
 import { may } from "../api.js";
 import { age, count, nameText, time } from "../format.js";
 import { html } from "../lib/preact.js";
-import { badge, badges, opener, queueLink, topicLink } from "../parts/blocks.js";
+import { answered, badge, badges, opener, queueLink, topicLink } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
+import { Awaits } from "../parts/form.js";
 import { list, useList } from "../parts/list.js";
 import { act } from "../parts/outcomes.js";
 import { actions, figures, table } from "../parts/table.js";
-import { askToChange } from "./subscribe.js";
+import { askToChange, useCurrent } from "./subscribe.js";
 
 const TONES = { ok: "good", retrying: "warn", failing: "bad" };
 
@@ -20,17 +21,33 @@ function retry({ topicName, subscriptionName }) {
   });
 }
 
-/** @param {SubscriptionRow} subscription */
-function askToDelete({ topicName, subscriptionName, protocol, endpoint, msgCount }) {
+/** @param {{ listed: SubscriptionRow }} props */
+function Losses({ listed }) {
+  const { query, row } = useCurrent(listed, true);
+  return html`
+    <${Awaits} data=${row} />
+    ${answered(query, () =>
+      row
+        ? html`
+          <p><b>${row.endpoint}</b> no longer receives the topic's messages. ${row.protocol === "queue" && "That queue and its messages stay."}</p>
+          <p>The subscription's backlog, now <b>${count(row.msgCount, "message")}</b>, is permanently deleted.</p>`
+        : html`<p class="notice warn">The subscription no longer exists.</p>`,
+    )}`;
+}
+
+/** @param {SubscriptionRow} listed */
+function askToDelete(listed) {
+  const { topicName, subscriptionName, revision } = listed;
   openDialog({
     title: `Delete ${subscriptionName} of ${nameText(topicName)}`,
     submit: "Delete",
     danger: true,
-    body: html`
-      <p><b>${endpoint}</b> no longer receives the topic's messages. ${protocol === "queue" && "That queue and its messages stay."}</p>
-      <p>The subscription's backlog of <b>${count(msgCount, "message")}</b> is permanently deleted.</p>`,
-    perform: ({ call }) =>
-      call("Unsubscribe", { topicName, subscriptionName }).then(() => `Deleted ${subscriptionName}.`),
+    isSnapshot: true,
+    body: html`<${Losses} listed=${listed} />`,
+    perform: async ({ call }) => {
+      await call("Unsubscribe", { topicName, subscriptionName, ifRevision: revision });
+      return `Deleted ${subscriptionName}.`;
+    },
   });
 }
 

@@ -164,16 +164,17 @@ function askToRemoveKey({ user, keyRevision }) {
 }
 
 /** @param {User} credential */
-function askToRemove({ user }) {
+function askToRemove({ user, keyRevision }) {
   openDialog({
     title: `Remove ${user}`,
     submit: "Remove",
+    isSnapshot: true,
     danger: true,
     body: html`
       <p>The user's connections and sessions are closed immediately.</p>
       <${Dependents} user=${user} withSubscriptions />`,
     perform: async ({ call, go }) => {
-      await call("RemoveUser", { user });
+      await call("RemoveUser", { user, keyRevision });
       go(link("users"));
       return `Removed ${user}.`;
     },

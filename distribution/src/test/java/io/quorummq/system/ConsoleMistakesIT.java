@@ -514,6 +514,35 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         browser.click("Save").awaitText("Replaced 1 message");
     }
 
+    @Test
+    void deletingASubscriptionShowsItAsItIsAndSparesAChangedOne() {
+        createQueue("early");
+        createQueue("late");
+        call("CreateTopic", "topicName", "switched");
+        call(
+                "Subscribe",
+                "topicName",
+                "switched",
+                "subscriptionName",
+                "feed",
+                "protocol",
+                "queue",
+                "endpoint",
+                "early");
+        show("Topics")
+                .click("switched")
+                .clickFirst("feed", "button[contains(., 'Delete')]")
+                .awaitText("no longer receives");
+        call("Unsubscribe", "topicName", "switched", "subscriptionName", "feed");
+        call("Subscribe", "topicName", "switched", "subscriptionName", "feed", "protocol", "queue", "endpoint", "late");
+
+        browser.awaitText("late no longer receives").click("Delete").awaitText("changed");
+
+        assertThat(call("GetSubscriptionAttributes", "topicName", "switched", "subscriptionName", "feed")
+                        .text("endpoint"))
+                .isEqualTo("late");
+    }
+
     private static void replace(String id, String body) {
         call("MoveMessages", "queueName", "replaced", "targetQueue", "replaced", "msgId.1", id, "msgBody", body);
     }

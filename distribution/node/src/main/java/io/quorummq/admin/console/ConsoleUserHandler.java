@@ -169,7 +169,7 @@ public record ConsoleUserHandler(
     }
 
     CompletionStage<byte[]> remove(ConsoleCall call) {
-        return target(call)
+        return keyHolder(call)
                 .thenCompose(user -> {
                     requireOtherUser(call);
                     return cluster.removeUser(user.secretId(), ConsoleClusterHandler.author(call.by()));

@@ -3,6 +3,7 @@ package io.quorummq.definitions;
 
 import io.quorummq.core.json.Json;
 import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueTags;
 import io.quorummq.core.topic.WebhookUrls;
 import io.quorummq.rest.api.AttributeSchemas;
 import java.util.Collection;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +31,12 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
     private static final Set<String> LISTS = Set.of("filterTag", "bindingKey", "roles");
     private static final Set<String> DECIMALS =
             Set.of(QueueAttribute.RETRY_MULTIPLIER.parameter(), QueueAttribute.RETRY_JITTER.parameter());
-    private static final Set<String> FLAGS = Set.of(
-            "nonDestructive", "exclusive", "trace", "orderedGroups", "ordered", "includeMetadata", "signed", "spread");
+    private static final Set<String> FLAGS = Stream.concat(
+                    Stream.of("nonDestructive", "exclusive", "ordered", "includeMetadata", "signed", "spread"),
+                    Stream.of(QueueAttribute.values())
+                            .filter(attribute -> attribute.isFlag() && attribute != QueueAttribute.TRANSACTION)
+                            .map(QueueAttribute::parameter))
+            .collect(Collectors.toSet());
 
     Definition {
         var allowed = section.members();
@@ -79,7 +85,7 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
 
     /** Converts a value that is written as in the REST API. */
     private static @Nullable Object inCmqForm(String name, @Nullable Object value) {
-        if (value instanceof Map<?, ?> policy) {
+        if (value instanceof Map<?, ?> policy && name.equals(DefinitionSection.POLICY)) {
             var members = new LinkedHashMap<Object, @Nullable Object>(policy);
             Map.of("queue", QueueImportPlanner.DEAD_LETTER_QUEUE, "maxAgeSeconds", "maxTimeToLive")
                     .forEach((rest, cmq) -> {
@@ -118,7 +124,8 @@ record Definition(DefinitionSection section, int line, Map<String, Object> membe
                 || value instanceof Long
                 || value instanceof Integer
                 || (value instanceof Double && DECIMALS.contains(name))
-                || (name.equals(DefinitionSection.POLICY) && value instanceof Map)) {
+                || ((name.equals(DefinitionSection.POLICY) || name.equals(QueueTags.PARAMETER))
+                        && value instanceof Map)) {
             return value;
         }
         // Omit the value from the message, because it may be a secret key.

@@ -2,6 +2,7 @@
 package io.quorummq.definitions;
 
 import io.quorummq.core.queue.QueueAttribute;
+import io.quorummq.core.queue.QueueTags;
 import io.quorummq.core.tenant.Quota;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -32,7 +33,8 @@ enum DefinitionSection {
 
     /** The CMQ attributes of a queue. */
     static final List<String> ATTRIBUTES = Stream.concat(
-                    Stream.of(QueueAttribute.values()).map(QueueAttribute::parameter), Stream.of(POLICY))
+                    Stream.of(QueueAttribute.values()).map(QueueAttribute::parameter),
+                    Stream.of(POLICY, QueueTags.PARAMETER))
             .toList();
 
     private final String noun;

@@ -11,10 +11,13 @@ import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.QualifiedQueue;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.queue.QueueTags;
 import io.quorummq.definitions.PlannedChange.ImportPhase;
 import io.quorummq.rest.action.RequestParams;
 import io.quorummq.rest.action.queue.AttributeParams;
 import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,21 +33,12 @@ record QueueImportPlanner(ImportPlan plan, boolean mayCostMessages) {
 
     /** Returns the default values of the members that a file may omit. */
     static Map<String, Object> defaults(String name) {
-        return Map.of(
-                "kind",
-                "queue",
-                "address",
-                name,
-                "nonDestructive",
-                0,
-                "exclusive",
-                0,
-                "maxConsumers",
-                -1,
-                "orderedGroups",
-                0,
-                ACK_TIMEOUT,
-                0);
+        var defaults = new HashMap<String, Object>(
+                Map.of("kind", "queue", "address", name, "nonDestructive", 0, "exclusive", 0, "maxConsumers", -1));
+        EnumSet.range(QueueAttribute.ORDERED_GROUPS, QueueAttribute.PLAIN_LEASES)
+                .forEach(attribute -> defaults.put(attribute.parameter(), 0));
+        defaults.put(QueueTags.PARAMETER, Map.of());
+        return defaults;
     }
 
     static void checkName(String name) {

@@ -474,7 +474,7 @@ final class MessageFieldsTest extends SharedNodeTestBase {
             properties={"a":null}                             | 10360 | not null
             properties={"a":{}}                               | 10360 | arrays or objects
             properties={"a":1,"a":2}                          | 10110 | only once
-            properties={"":1}                                 | 10350 | 1 to 255 bytes
+            properties={"":1}                                 | 10350 | 1 to 256 bytes
             properties={"a\\nb":1}                            | 10350 | line breaks
             properties={"_AMQ_SCHED_DELIVERY":9000000000000}  | 10350 | reserved
             properties={"_AMQ_DUPL_ID":"a"}                   | 10350 | reserved

@@ -3,12 +3,14 @@ package io.quorummq.rest.api;
 
 import static io.quorummq.rest.api.Field.choice;
 import static io.quorummq.rest.api.Field.flag;
+import static io.quorummq.rest.api.Field.freeObject;
 import static io.quorummq.rest.api.Field.integer;
 import static io.quorummq.rest.api.Field.number;
 import static io.quorummq.rest.api.Field.object;
 import static io.quorummq.rest.api.Field.text;
 import static io.quorummq.rest.api.Field.texts;
 
+import io.quorummq.core.queue.QueueTags;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -37,6 +39,14 @@ public final class AttributeSchemas {
             .and(
                     flag("trace"),
                     flag("orderedGroups"),
+                    flag("groupBatches"),
+                    integer("defaultDelaySeconds").removable(),
+                    flag("timedDeduplication"),
+                    flag("contentDeduplication"),
+                    flag("groupDeduplication"),
+                    flag("lateDeletes"),
+                    flag("plainLeases"),
+                    freeObject("tags").as(QueueTags.PARAMETER).removable(),
                     integer("ackTimeoutSeconds").removable(),
                     integer("retryDelayMillis").removable(),
                     number("retryMultiplier").removable(),

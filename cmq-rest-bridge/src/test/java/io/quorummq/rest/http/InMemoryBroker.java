@@ -480,7 +480,19 @@ final class InMemoryBroker implements Broker {
                 throw new IllegalStateException("message " + id + " is not leased");
             }
             return new Delivery(
-                    id, id, handle, body, false, enqueued, firstReceived, visibleAt, count, Optional.empty(), metadata);
+                    id,
+                    id,
+                    id.value(),
+                    handle,
+                    body,
+                    false,
+                    false,
+                    enqueued,
+                    firstReceived,
+                    visibleAt,
+                    count,
+                    Optional.empty(),
+                    metadata);
         }
     }
 

@@ -133,7 +133,7 @@ final class QueueErrorResponsesTest {
     }
 
     @Test
-    void deduplicationIdAllowsUpTo127VisibleAsciiCharacters() {
+    void deduplicationIdAllowsUpTo128VisibleAsciiCharacters() {
         cmq.call("CreateQueue", "queueName", "orders");
         var longest = "!~" + "x".repeat(125);
 
@@ -143,7 +143,7 @@ final class QueueErrorResponsesTest {
                     .extractingByKey("message")
                     .asString()
                     .startsWith("(10350)")
-                    .contains("1 to 127 visible ASCII characters");
+                    .contains("1 to 128 visible ASCII characters");
         }
         assertThat(cmq.call("SendMessage", "queueName", "orders", "msgBody", "x", "deduplicationId", longest))
                 .containsEntry("code", 0L);

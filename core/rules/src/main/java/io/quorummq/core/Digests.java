@@ -25,6 +25,11 @@ public final class Digests {
         return HexFormat.of().formatHex(sha256(bytes));
     }
 
+    /** Only for the checksums that a protocol prescribes. */
+    public static String md5Hex(byte[] bytes) {
+        return HexFormat.of().formatHex(named("MD5").digest(bytes));
+    }
+
     public static MessageDigest named(String algorithm) {
         try {
             return MessageDigest.getInstance(algorithm);

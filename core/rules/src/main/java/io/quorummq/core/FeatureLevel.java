@@ -68,6 +68,9 @@ public interface FeatureLevel {
     /** The level at which a subscription may have more tags and binding keys, and longer keys, than CMQ allows. */
     int LARGE_FILTERS = 7;
 
+    /** The level at which a queue has tags and the attributes of SQS queues, and a message an annotation. */
+    int SQS = 7;
+
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 

@@ -9,7 +9,6 @@ import io.quorummq.cmqclient.ResponseRow;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.NameRules;
 import io.quorummq.core.queue.QueueAttribute;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -93,17 +92,15 @@ record NamedQueueClient(CmqClient client, String name) {
      *
      * @param fields further parameters of the message, such as its properties
      */
-    String send(String body, Duration delay, Map<String, String> fields) {
+    String send(String body, Map<String, String> fields) {
         var parameters = new HashMap<>(fields);
         parameters.put("queueName", name);
         parameters.put("msgBody", body);
-        if (!delay.isZero()) {
-            parameters.put("delaySeconds", Long.toString(delay.toSeconds()));
-        }
-        var mayPut = delay.isZero() && !fields.containsKey("deduplicationId");
+        var isImmediate = fields.getOrDefault("delaySeconds", "0").equals("0");
+        var mayPut = isImmediate && !fields.containsKey("deduplicationId");
         return withFallback(() -> sendOrPut(parameters, mayPut), () -> {
             if (!mayPut) {
-                throw new IllegalStateException((delay.isZero() ? "--deduplication-id" : "--delay")
+                throw new IllegalStateException((isImmediate ? "--deduplication-id" : "--delay")
                         + " is supported only for queues that are visible to the CMQ API, and " + name + " is not");
             }
             return client.callAndWait("PutMessage", parameters).text("msgId");

@@ -6,6 +6,7 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.Limits;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.queue.QueueTags;
 import io.quorummq.rest.action.queue.AttributeParams;
 import io.quorummq.rest.api.AttributeSchemas;
 import java.util.Arrays;
@@ -28,7 +29,7 @@ final class QueueAttributeParser {
             "a queue",
             Stream.of(
                             Arrays.stream(QueueAttribute.values()).map(QueueAttribute::parameter),
-                            Stream.of(POLICY),
+                            Stream.of(POLICY, QueueTags.PARAMETER),
                             OF_POLICY.stream())
                     .flatMap(names -> names)
                     .toList(),
@@ -56,7 +57,8 @@ final class QueueAttributeParser {
                 .filter(known -> given.containsKey(known.parameter()))
                 .findFirst()
                 .orElseThrow(() -> new ParameterException(
-                        command, "--where " + word + " is not supported; allowed: any attribute but " + POLICY));
+                        command,
+                        "--where " + word + " is not supported; allowed: any attribute but tags and " + POLICY));
         try {
             var attributes = AttributeParams.nativeChanges(given).applyTo(QueueAttributes.UNSET, Limits.DEFAULT);
             return new QueueSelector(attribute, attribute.of(attributes));

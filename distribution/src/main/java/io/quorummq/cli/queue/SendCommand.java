@@ -8,9 +8,10 @@ import io.quorummq.cli.option.StdinBodyReader;
 import io.quorummq.cli.option.Units;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,9 +40,8 @@ public final class SendCommand extends CmqCommand implements Callable<Integer> {
             names = "--delay",
             paramLabel = "SECONDS",
             converter = Units.SecondsConverter.class,
-            defaultValue = "0",
-            description = "Seconds until the message can be received")
-    private long delaySeconds;
+            description = "Seconds until the message can be received (default: the queue's defaultDelaySeconds, or 0)")
+    private @Nullable Long delaySeconds;
 
     @Option(names = "--exact", description = "Send standard input unchanged, including its trailing newline")
     private boolean exact;
@@ -57,10 +57,13 @@ public final class SendCommand extends CmqCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        var fields = message.parameters(spec.commandLine());
+        var fields = new HashMap<>(message.parameters(spec.commandLine()));
+        if (delaySeconds != null) {
+            fields.put("delaySeconds", delaySeconds.toString());
+        }
         var content = readBody();
         return commands.run(spec, (client, out) -> {
-            out.println(new NamedQueueClient(client, queue).send(content, Duration.ofSeconds(delaySeconds), fields));
+            out.println(new NamedQueueClient(client, queue).send(content, fields));
         });
     }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 public final class BatchSendMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
-        var delay = MessageParams.delay(params);
+        var delay = MessageParams.delay(params, queue);
         var messages = MessageContent.batch(params, queue.limits(), queue.tenant()).stream()
                 .map(content -> content.withDelay(delay))
                 .toList();

@@ -4,6 +4,7 @@ package io.quorummq.rest.action.message;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.queue.AttributeRanges;
 import io.quorummq.core.queue.CmqQueue;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.rest.action.Reply;
@@ -24,7 +25,8 @@ final class LeaseParams {
     /** Returns the requested visibility timeout, or else the queue's. */
     static Duration visibilityTimeout(CmqQueue queue, RequestParams params) {
         var timeout = QueueAttribute.VISIBILITY_TIMEOUT;
-        var seconds = params.within(timeout.parameter(), timeout.min(), timeout.max());
+        var ranges = queue.isNativeRequest() ? AttributeRanges.NATIVE : AttributeRanges.CMQ;
+        var seconds = params.within(timeout.parameter(), ranges.min(timeout), timeout.max());
         return seconds.isPresent()
                 ? Duration.ofSeconds(seconds.getAsLong())
                 : queue.queue().attributes().visibilityTimeout();

@@ -39,6 +39,11 @@ public final class MessageParams {
         return Duration.ofSeconds(seconds);
     }
 
+    /** Returns the requested delay, or else the queue's. */
+    static Duration delay(RequestParams params, CmqQueue queue) {
+        return params.text("delaySeconds").isPresent() ? delay(params) : queue.defaultDelay();
+    }
+
     /** Sends the messages, deduplicating them if the caller gave a {@code deduplicationId}. */
     static CompletionStage<List<MessageId>> send(
             CmqQueue queue, List<NewMessage> messages, RequestParams params, Caller caller) {
@@ -83,7 +88,7 @@ public final class MessageParams {
      * Returns the longest time that a receive may wait according to its parameters. The queue's setting may be shorter,
      * and an invalid value is rejected later.
      */
-    static Duration pollingTime(RequestParams params) {
+    public static Duration pollingTime(RequestParams params) {
         try {
             var given = params.integer(QueueAttribute.POLLING_WAIT.parameter())
                     .orElse((int) QueueAttribute.POLLING_WAIT.max());
@@ -100,7 +105,7 @@ public final class MessageParams {
     }
 
     /** Long-polls for any kind of result. Fails with 7000/10200 if none arrived. */
-    static <T> CompletionStage<List<T>> poll(
+    public static <T> CompletionStage<List<T>> poll(
             CmqQueue queue, RequestParams params, Caller caller, Function<Duration, CompletableFuture<List<T>>> take) {
         var given = params.integer(QueueAttribute.POLLING_WAIT.parameter());
         if (given.isPresent()

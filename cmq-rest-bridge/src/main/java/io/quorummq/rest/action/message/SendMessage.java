@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 public final class SendMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, RequestParams params, Caller caller) {
-        var message = MessageContent.single(params, queue.tenant()).withDelay(MessageParams.delay(params));
+        var message = MessageContent.single(params, queue.tenant()).withDelay(MessageParams.delay(params, queue));
         return MessageParams.send(queue, List.of(message), params, caller)
                 .thenApply(ids -> Reply.of("msgId", ids.get(0).toString()));
     }

@@ -9,15 +9,16 @@ import io.quorummq.core.queue.CmqQueue;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.queue.QueueTags;
 import io.quorummq.rest.action.NativeRequests;
 import io.quorummq.rest.action.RequestParams;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Parses queue attributes from request parameters, and formats them as response members. */
@@ -27,9 +28,6 @@ public final class AttributeParams {
      * they do not set, changes nothing.
      */
     private static final String NONE = "none";
-
-    private static final Set<QueueAttribute> FLAGS =
-            Set.of(QueueAttribute.TRACE, QueueAttribute.TRANSACTION, QueueAttribute.ORDERED_GROUPS);
 
     /** Marks the members of a dead-letter policy as complete, so that none of the current policy is kept. */
     public static final String WHOLE_POLICY = "wholePolicy";
@@ -65,6 +63,10 @@ public final class AttributeParams {
                 changes = changes.with(attribute, value.getAsLong(), isUnchanged ? AttributeRanges.NATIVE : ranges);
             }
         }
+        var tags = params.text(QueueTags.PARAMETER);
+        if (tags.isPresent()) {
+            changes = changes.with(isNone(params, QueueTags.PARAMETER) ? QueueTags.NONE : tagsIn(tags.get()));
+        }
         var isNative = ranges == AttributeRanges.NATIVE;
         var flat = flatPolicy(params, isNative);
         var json = params.text("deadLetterPolicy");
@@ -86,6 +88,15 @@ public final class AttributeParams {
         return changes;
     }
 
+    private static QueueTags tagsIn(String json) {
+        try {
+            return QueueTags.of(Json.parse(json.getBytes(StandardCharsets.UTF_8)));
+        } catch (IllegalArgumentException notJson) {
+            throw CmqError.WRONG_TYPE.because(
+                    QueueTags.PARAMETER, json, "a JSON object, such as {\"team\":\"billing\"}");
+        }
+    }
+
     /** A limit is read as 64 bits, so that the error for a huge value gives its range. */
     private static OptionalLong valueOf(RequestParams params, QueueAttribute attribute) {
         if (attribute.isDecimal()) {
@@ -104,8 +115,7 @@ public final class AttributeParams {
         if (attribute.isLimit() || attribute.isBackOff()) {
             return params.longInteger(attribute.parameter());
         }
-        var value =
-                FLAGS.contains(attribute) ? params.flag(attribute.parameter()) : params.integer(attribute.parameter());
+        var value = attribute.isFlag() ? params.flag(attribute.parameter()) : params.integer(attribute.parameter());
         return value.stream().asLongStream().findFirst();
     }
 
@@ -131,6 +141,9 @@ public final class AttributeParams {
                         .filter(attribute -> !attribute.isOptional() && !attribute.isEnforced(queue.attributes()))
                         .map(QueueAttribute::parameter)
                         .toList());
+        if (!queue.attributes().tags().isEmpty()) {
+            members.put(QueueTags.PARAMETER, queue.attributes().tags().values());
+        }
         members.put("createTime", queue.created().getEpochSecond());
         members.put("lastModifyTime", queue.modified().getEpochSecond());
         queue.attributes().deadLetterPolicy().map(DeadLetterParams::members).ifPresent(policy -> {

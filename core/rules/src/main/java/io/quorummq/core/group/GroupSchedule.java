@@ -88,6 +88,19 @@ public final class GroupSchedule<R> {
         return entry.group.next != null;
     }
 
+    /** Takes the oldest waiting message of the group of an in-flight message if it is accepted, or returns null. */
+    public @Nullable R takeNextInGroup(long messageId, Predicate<R> accepts) {
+        var entry = unfinished.get(messageId);
+        var next = entry == null || entry.group == null || entry.group.waiting.isEmpty()
+                ? null
+                : entry.group.waiting.first();
+        if (next == null || !accepts.test(next.message)) {
+            return null;
+        }
+        take(next);
+        return next.message;
+    }
+
     /** Finishes the matching in-flight messages. */
     public void finishInFlight(Predicate<R> matches) {
         for (var entry : List.copyOf(unfinished.values())) {

@@ -41,6 +41,8 @@ public record MemoryBudget(long heapBytes, long nodeHeapBytes) {
         UNSENT_DATA(10),
         /** The IDs used for duplicate detection. */
         DUPLICATE_IDS(4),
+        /** The deduplication IDs of the last five minutes, for the queues that remember them by time. */
+        TIMED_IDS(10),
 
         /** Messages of other shards' queues on their way to consumers, and replies on their way to other shards. */
         MESSAGES_IN_TRANSIT(4),

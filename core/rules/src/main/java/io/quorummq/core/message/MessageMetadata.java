@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param producerMessageId the JMS or AMQP message id; only in a stored message
  * @param publication only in a stored message
  * @param omittedCount how many fields and properties of a stored message were left out because of their size
+ * @param annotation what the SQS API notes about its message, hidden from all other interfaces
  */
 public record MessageMetadata(
         Optional<String> correlationId,
@@ -36,7 +37,8 @@ public record MessageMetadata(
         Optional<String> tracestate,
         Optional<String> producerMessageId,
         Publication publication,
-        int omittedCount) {
+        int omittedCount,
+        Optional<String> annotation) {
     public static final int PRIORITY_DEFAULT = 4;
     public static final int PRIORITY_MAX = 9;
 
@@ -75,7 +77,8 @@ public record MessageMetadata(
                 .tracestate(tracestate.orElse(null))
                 .producerMessageId(producerMessageId.orElse(null))
                 .publication(publication)
-                .omittedCount(omittedCount);
+                .omittedCount(omittedCount)
+                .annotation(annotation.orElse(null));
         properties.forEach(builder::property);
         return builder;
     }
@@ -92,10 +95,13 @@ public record MessageMetadata(
         if (isEmpty()) {
             return 0;
         }
-        var size = Stream.of(correlationId, replyTo.map(ReplyTo::address), type, groupId, contentType)
-                .flatMap(Optional::stream)
-                .mapToInt(MessageSize::ofText)
-                .sum();
+        // SQS does not count the group, and has the correlation ID as an attribute, which it counts itself.
+        var size = annotation.isPresent()
+                ? 0
+                : Stream.of(correlationId, replyTo.map(ReplyTo::address), type, groupId, contentType)
+                        .flatMap(Optional::stream)
+                        .mapToInt(MessageSize::ofText)
+                        .sum();
         for (var property : properties.entrySet()) {
             size += MessageSize.ofText(property.getKey()) + property.getValue().size();
         }
@@ -118,6 +124,7 @@ public record MessageMetadata(
         private @Nullable String producerMessageId;
         private Publication publication = Publication.NONE;
         private int omittedCount;
+        private @Nullable String annotation;
 
         private Builder() {}
 
@@ -186,6 +193,11 @@ public record MessageMetadata(
             return this;
         }
 
+        public Builder annotation(@Nullable String value) {
+            annotation = value;
+            return this;
+        }
+
         public Builder property(String name, PropertyValue value) {
             properties.put(name, value);
             return this;
@@ -206,7 +218,8 @@ public record MessageMetadata(
                     Optional.ofNullable(tracestate),
                     Optional.ofNullable(producerMessageId),
                     publication,
-                    omittedCount);
+                    omittedCount,
+                    Optional.ofNullable(annotation));
         }
     }
 }

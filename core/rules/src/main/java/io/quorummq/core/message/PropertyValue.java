@@ -10,7 +10,7 @@ import java.util.Base64;
  */
 public record PropertyValue(PropertyType type, Object value) {
     /** The maximum length of a property name that API callers can send and receive. */
-    public static final int NAME_BYTES_MAX = 255;
+    public static final int NAME_BYTES_MAX = 256;
 
     /** Rejects a value that does not belong to the type. */
     public PropertyValue {

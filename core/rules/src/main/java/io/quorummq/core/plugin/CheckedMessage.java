@@ -76,7 +76,7 @@ public final class CheckedMessage implements IncomingMessage {
         var metadata = source.metadata();
         if (metadata.omittedCount() > 0) {
             throw new MessageRejectedException(metadata.omittedCount() + " headers or properties cannot be checked;"
-                    + " allowed: 1000 properties with names of up to 255 bytes, and 65536 bytes in all");
+                    + " allowed: 1000 properties with names of up to 256 bytes, and 65536 bytes in all");
         }
         var properties = new LinkedHashMap<String, Object>();
         metadata.properties().forEach((name, value) -> properties.put(name, value.unwrapped()));

@@ -4,6 +4,7 @@ package io.quorummq.core.queue;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,15 +13,21 @@ import org.jspecify.annotations.Nullable;
  * added, and constraints between values are checked when the changes are applied.
  */
 public final class AttributeChanges {
-    private static final AttributeChanges NONE = new AttributeChanges(new EnumMap<>(QueueAttribute.class), null, false);
+    private static final AttributeChanges NONE =
+            new AttributeChanges(new EnumMap<>(QueueAttribute.class), null, false, null);
     private static final int MAX_RECEIVE_COUNT = 1000;
 
     private final Map<QueueAttribute, Long> values;
     private final @Nullable DeadLetterPolicy deadLetterPolicy;
     private final boolean endsDeadLettering;
+    private final @Nullable QueueTags tags;
 
     private AttributeChanges(
-            Map<QueueAttribute, Long> values, @Nullable DeadLetterPolicy deadLetterPolicy, boolean endsDeadLettering) {
+            Map<QueueAttribute, Long> values,
+            @Nullable DeadLetterPolicy deadLetterPolicy,
+            boolean endsDeadLettering,
+            @Nullable QueueTags tags) {
+        this.tags = tags;
         this.values = values;
         this.deadLetterPolicy = deadLetterPolicy;
         this.endsDeadLettering = endsDeadLettering;
@@ -53,7 +60,7 @@ public final class AttributeChanges {
         var more = new EnumMap<QueueAttribute, Long>(QueueAttribute.class);
         more.putAll(values);
         more.put(attribute, value);
-        return new AttributeChanges(more, deadLetterPolicy, endsDeadLettering);
+        return new AttributeChanges(more, deadLetterPolicy, endsDeadLettering, tags);
     }
 
     /** Returns these changes plus a reset of the attribute to its unset state. */
@@ -79,16 +86,25 @@ public final class AttributeChanges {
                     age.toSeconds(),
                     ranges.deadLetterSecondsMin() + " to " + ranges.deadLetterSecondsMax());
         }
-        return new AttributeChanges(values, policy, false);
+        return new AttributeChanges(values, policy, false, tags);
     }
 
     /** Returns these changes plus the removal of the dead-letter policy. */
     public AttributeChanges withoutDeadLetterPolicy() {
-        return new AttributeChanges(values, null, true);
+        return new AttributeChanges(values, null, true, tags);
+    }
+
+    /** Returns these changes plus the replacement of all tags. */
+    public AttributeChanges with(QueueTags others) {
+        return new AttributeChanges(values, deadLetterPolicy, endsDeadLettering, others);
     }
 
     boolean includesOnly(QueueAttribute attribute) {
-        return includes(attribute) && values.size() == 1 && deadLetterPolicy == null && !endsDeadLettering;
+        return includes(attribute)
+                && values.size() == 1
+                && deadLetterPolicy == null
+                && !endsDeadLettering
+                && tags == null;
     }
 
     boolean includes(QueueAttribute attribute) {
@@ -131,7 +147,7 @@ public final class AttributeChanges {
      * (4000/10720).
      */
     public QueueAttributes applyTo(QueueAttributes before, Limits limits) {
-        var after = before;
+        var after = tags == null ? before : before.withTags(tags);
         for (var change : values.entrySet()) {
             after = after.with(change.getKey(), change.getValue());
         }
@@ -145,6 +161,12 @@ public final class AttributeChanges {
                     QueueAttribute.MAX_MESSAGE_BYTES.parameter(),
                     after.maxMessageBytes(),
                     allowed(QueueAttribute.MAX_MESSAGE_BYTES, limits.messageBytes()));
+        }
+        for (var refinement : List.of(QueueAttribute.CONTENT_DEDUPLICATION, QueueAttribute.GROUP_DEDUPLICATION)) {
+            if (refinement.isOn(after) && !QueueAttribute.TIMED_DEDUPLICATION.isOn(after)) {
+                throw CmqError.PARAMETERS_ERROR.because(
+                        refinement.parameter(), 1, "only together with timedDeduplication");
+            }
         }
         var rewindMax = Math.min(QueueAttribute.RETENTION.of(after), QueueAttribute.RETENTION.max());
         if (QueueAttribute.REWIND.of(after) > rewindMax) {

@@ -12,7 +12,10 @@ public enum AttributeRanges {
 
     private static final long TEN_YEARS_SECONDS = 3650 * 86_400L;
 
-    long min(QueueAttribute attribute) {
+    public long min(QueueAttribute attribute) {
+        if (this == NATIVE && attribute == QueueAttribute.VISIBILITY_TIMEOUT) {
+            return 0;
+        }
         return this == NATIVE && attribute == QueueAttribute.MAX_MESSAGES ? 1 : attribute.min();
     }
 

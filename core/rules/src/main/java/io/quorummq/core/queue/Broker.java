@@ -256,6 +256,21 @@ public interface Broker {
     CompletionStage<List<MessageId>> sendOnce(QueueRecord queue, List<NewMessage> messages, DeduplicationId id);
 
     /**
+     * Works like {@link #send}, but leaves out each message whose key the queue has had within
+     * {@link DeduplicationId#WINDOW}, and reports the ID of the first message with that key. Fails with 4420/10250 if
+     * there is no memory for more keys.
+     */
+    default CompletionStage<List<MessageId>> sendDistinct(
+            QueueRecord queue, List<NewMessage> messages, List<String> keys) {
+        throw CmqError.PARAMETERS_ERROR.because("queueName", queue.name(), "a queue without timedDeduplication");
+    }
+
+    /** Returns whether the queue still holds the message with this {@link Delivery#storedId}. */
+    default boolean hasReceived(QueueRecord queue, long storedId) {
+        return false;
+    }
+
+    /**
      * Leases up to {@code max} visible messages for the given visibility timeout, waiting up to {@code wait} for the
      * first one. Completes with an empty list if there was none, and occupies no thread while it waits. Fails with
      * {@link BrokerClosedException} if the broker is closed before a message was leased.

@@ -53,7 +53,7 @@ public final class CmqQueue {
                         !attribute.isOptional() || attributes.optional().containsKey(attribute))
                 .map(attribute -> attribute.parameter() + "=" + attribute.of(attributes))
                 .toList();
-        return Revision.of(queue.id(), values, attributes.deadLetterPolicy());
+        return Revision.of(queue.id(), values, attributes.deadLetterPolicy(), attributes.tags());
     }
 
     /** Describes the queue if it is multicast or not named after its address. */
@@ -203,8 +203,7 @@ public final class CmqQueue {
      * or if the queue is full (4410/10240).
      */
     public CompletionStage<List<MessageId>> send(List<NewMessage> messages) {
-        check(messages);
-        return broker.send(queue, accepted(messages));
+        return send(messages, Optional.empty());
     }
 
     /**
@@ -212,8 +211,34 @@ public final class CmqQueue {
      * {@link Broker#sendOnce}.
      */
     public CompletionStage<List<MessageId>> sendOnce(List<NewMessage> messages, DeduplicationId id) {
+        if (QueueAttribute.TIMED_DEDUPLICATION.isOn(queue.attributes())) {
+            return send(messages, Optional.of(id));
+        }
         check(messages);
         return broker.sendOnce(queue, accepted(messages), id);
+    }
+
+    private CompletionStage<List<MessageId>> send(List<NewMessage> messages, Optional<DeduplicationId> id) {
+        check(messages);
+        var batch = new SendBatch(broker, queue, this::accepted);
+        for (var i = 0; i < messages.size(); i++) {
+            batch.addPart(messages.get(i), id, i);
+        }
+        return batch.send();
+    }
+
+    /** Begins a send in which a rejected message does not affect the others. The caller limits their number. */
+    public SendBatch batch() {
+        queues.require(broker, Permission.SEND, queue.name());
+        return new SendBatch(broker, queue, message -> {
+            checkedSize(message);
+            return accepted(message);
+        });
+    }
+
+    /** Returns the delay of a send that names none. */
+    public Duration defaultDelay() {
+        return Duration.ofSeconds(QueueAttribute.DEFAULT_DELAY.of(queue.attributes()));
     }
 
     /** Works like {@link #send}, but stores half messages. Fails with 4490/10790 if the queue does not accept them. */
@@ -228,12 +253,12 @@ public final class CmqQueue {
     }
 
     private List<NewMessage> accepted(List<NewMessage> messages) {
-        var policies = broker.policies();
+        return messages.stream().map(this::accepted).toList();
+    }
+
+    private NewMessage accepted(NewMessage message) {
         var address = qualified().map(QualifiedQueue::address).orElseGet(queue.name()::address);
-        return messages.stream()
-                .map(message ->
-                        policies.apply(queues.account(), address, message).sentBy(queues.account(), broker.level()))
-                .toList();
+        return broker.policies().apply(queues.account(), address, message).sentBy(queues.account(), broker.level());
     }
 
     private boolean acceptsHalfMessages() {
@@ -257,16 +282,16 @@ public final class CmqQueue {
         queues.require(broker, Permission.SEND, queue.name());
         var limits = limits();
         limits.checkBatchSize("msgBody", messages.size());
-        var rules = SendRules.of(queue);
-        var total = 0L;
-        for (var message : messages) {
-            var size = message.size();
-            limits.checkMessageBytes(size);
-            rules.checkSize(size);
-            limits.checkDelay(message.delay());
-            total += size;
-        }
+        var total = messages.stream().mapToLong(this::checkedSize).sum();
         limits.checkBatchBytes(messages.size(), total);
+    }
+
+    private int checkedSize(NewMessage message) {
+        var size = message.size();
+        limits().checkMessageBytes(size);
+        SendRules.of(queue).checkSize(size);
+        limits().checkDelay(message.delay());
+        return size;
     }
 
     /**
@@ -276,7 +301,8 @@ public final class CmqQueue {
     public CompletableFuture<List<Delivery>> receive(int max, Duration wait, Duration visibility, String host) {
         queues.require(broker, Permission.RECEIVE, queue.name());
         limits().checkBatchSize("numOfMsg", max);
-        var receiver = new Receiver(Accounts.idOf(queues.account()), host, queues.isNativeRequest());
+        var limitsAttempts = queues.isNativeRequest() && !QueueAttribute.PLAIN_LEASES.isOn(queue.attributes());
+        var receiver = new Receiver(Accounts.idOf(queues.account()), host, limitsAttempts);
         return broker.receive(queue, max, wait, visibility, receiver);
     }
 
@@ -306,6 +332,12 @@ public final class CmqQueue {
             var invalid = new HashSet<>(refused);
             return handles.stream().filter(invalid::contains).toList();
         });
+    }
+
+    /** Returns whether the queue still holds the message of a {@link Delivery#storedId}. */
+    public boolean hasReceived(long storedId) {
+        queues.require(broker, Permission.RECEIVE, queue.name());
+        return broker.hasReceived(queue, storedId);
     }
 
     /** Returns the wait time for a receive that does not specify one. */

@@ -3,6 +3,7 @@ package io.quorummq.core.queue;
 
 import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.ListCache;
 import io.quorummq.core.Page;
@@ -445,6 +446,10 @@ public final class CmqQueueService {
                 .map(valid -> new QueueName(tenant, valid))
                 .flatMap(broker()::find)
                 .filter(queue -> queue.name().value().equals(exactName));
+    }
+
+    public FeatureLevel level() {
+        return broker().level();
     }
 
     /** Returns the limits that apply to all queues. */

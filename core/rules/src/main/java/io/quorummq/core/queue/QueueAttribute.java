@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
+import io.quorummq.core.message.DeduplicationId;
 import java.math.BigDecimal;
 
 /**
@@ -30,6 +31,20 @@ public enum QueueAttribute {
     ORDERED_GROUPS("orderedGroups", 0, 1, 0),
     /** How long a consumer may leave its oldest message unacknowledged before it is disconnected; 0 for no limit. */
     ACK_TIMEOUT("ackTimeoutSeconds", 0, 604_800, 0),
+    /** The delay of an HTTP send that names none. */
+    DEFAULT_DELAY("defaultDelaySeconds", 0, 31_536_000, 0),
+    /** Remembers deduplication IDs for {@link DeduplicationId#WINDOW} instead of by their number. */
+    TIMED_DEDUPLICATION("timedDeduplication", 0, 1, 0),
+    /** Derives the deduplication ID of an HTTP send that has none from the body. */
+    CONTENT_DEDUPLICATION("contentDeduplication", 0, 1, 0),
+    /** Compares deduplication IDs only within a message group. */
+    GROUP_DEDUPLICATION("groupDeduplication", 0, 1, 0),
+    /** Lets one HTTP receive take several messages of a group. */
+    GROUP_BATCHES("groupBatches", 0, 1, 0),
+    /** Lets a receipt handle delete its message after the lease has ended, until the next delivery. */
+    LATE_DELETES("lateDeletes", 0, 1, 0),
+    /** Exempts leases from the back-off when they expire, and from {@code max-delivery-attempts}. */
+    PLAIN_LEASES("plainLeases", 0, 1, 0),
     // These form the back-off, and come from the address settings unless they are set.
     RETRY_DELAY("retryDelayMillis", 0, 604_800_000, QueueAttributes.NO_LIMIT),
     RETRY_MULTIPLIER("retryMultiplier", 1000, 100_000, QueueAttributes.NO_LIMIT),
@@ -96,6 +111,15 @@ public enum QueueAttribute {
     /** Returns whether the attribute is a limit, which does not apply until it is set. */
     public boolean isLimit() {
         return unset() == QueueAttributes.NO_LIMIT && !isBackOff();
+    }
+
+    /** Returns whether the attribute is a switch, whose value 1 means on. */
+    public boolean isFlag() {
+        return max == 1;
+    }
+
+    public boolean isOn(QueueAttributes queue) {
+        return of(queue) == 1;
     }
 
     public boolean isBackOff() {

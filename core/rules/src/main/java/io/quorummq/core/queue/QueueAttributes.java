@@ -4,6 +4,7 @@ package io.quorummq.core.queue;
 import io.quorummq.core.Limits;
 import io.quorummq.core.message.QueueName;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +32,8 @@ public record QueueAttributes(
         Duration rewind,
         Optional<DeadLetterPolicy> deadLetterPolicy,
         boolean trace,
-        Map<QueueAttribute, Long> optional) {
+        Map<QueueAttribute, Long> optional,
+        QueueTags tags) {
     /**
      * The value of a limit that does not apply. It fits the integer type of every SDK, and a node that does not know
      * this convention treats it as a limit that is never reached.
@@ -64,6 +66,30 @@ public record QueueAttributes(
 
     public QueueAttributes {
         optional = Map.copyOf(optional);
+    }
+
+    /** Creates attributes without tags. */
+    public QueueAttributes(
+            long maxMessages,
+            Duration pollingWait,
+            Duration visibilityTimeout,
+            int maxMessageBytes,
+            Duration retention,
+            Duration rewind,
+            Optional<DeadLetterPolicy> deadLetterPolicy,
+            boolean trace,
+            Map<QueueAttribute, Long> optional) {
+        this(
+                maxMessages,
+                pollingWait,
+                visibilityTimeout,
+                maxMessageBytes,
+                retention,
+                rewind,
+                deadLetterPolicy,
+                trace,
+                optional,
+                QueueTags.NONE);
     }
 
     /** Returns the attributes that CreateQueue uses when the caller specifies none. */
@@ -109,7 +135,8 @@ public record QueueAttributes(
                 changed == QueueAttribute.REWIND ? Duration.ofSeconds(value) : rewind,
                 deadLetterPolicy,
                 changed == QueueAttribute.TRACE ? value == 1 : trace,
-                set);
+                set,
+                tags);
     }
 
     /** Returns a copy with the given dead-letter policy, or without one if it is null. */
@@ -123,6 +150,31 @@ public record QueueAttributes(
                 rewind,
                 Optional.ofNullable(policy),
                 trace,
-                optional);
+                optional,
+                tags);
+    }
+
+    public QueueAttributes withTags(QueueTags others) {
+        return new QueueAttributes(
+                maxMessages,
+                pollingWait,
+                visibilityTimeout,
+                maxMessageBytes,
+                retention,
+                rewind,
+                deadLetterPolicy,
+                trace,
+                optional,
+                others);
+    }
+
+    /** Returns the name of a setting that waits for {@link io.quorummq.core.FeatureLevel#SQS}, if there is one. */
+    public Optional<String> sqsSetting() {
+        return EnumSet.range(QueueAttribute.DEFAULT_DELAY, QueueAttribute.PLAIN_LEASES).stream()
+                .filter(optional::containsKey)
+                .map(QueueAttribute::parameter)
+                .findFirst()
+                .or(() -> Optional.of("tags").filter(_ -> !tags.isEmpty()))
+                .or(() -> Optional.of("visibilityTimeout=0").filter(_ -> visibilityTimeout.isZero()));
     }
 }

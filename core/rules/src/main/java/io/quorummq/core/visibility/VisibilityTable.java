@@ -30,6 +30,9 @@ public final class VisibilityTable<R> {
     private final HiddenMessageTotals totals;
     private final Map<Long, Entry<R>> entries = new HashMap<>();
     private final Map<Long, Entry<R>> byHandle = new HashMap<>();
+    /** The latest lease of each message whose receiver no longer owns it, by its handle. */
+    private final Map<Long, Lease> ended = new HashMap<>();
+
     private final TreeSet<Entry<R>> hidden = new TreeSet<>();
     /** The hidden entries that no receiver owns. */
     private final TreeSet<Entry<R>> delayed = new TreeSet<>();
@@ -57,9 +60,12 @@ public final class VisibilityTable<R> {
         if (entry.isHidden) {
             reveal(entry);
         }
+        forgetEnd(entry);
         entry.lease = lease;
         if (lease.hidesAt(now)) {
             insert(entry, lease.visibleAt(), lease.handle() != Lease.NO_HANDLE);
+        } else {
+            noteEnd(entry);
         }
     }
 
@@ -100,6 +106,7 @@ public final class VisibilityTable<R> {
         if (entry.isHidden) {
             reveal(entry);
         }
+        forgetEnd(entry);
         entry.lease = lease;
         entry.hold(message, lease.paged(), bytes);
         insert(entry, lease.visibleAt(), lease.handle() != Lease.NO_HANDLE);
@@ -196,6 +203,9 @@ public final class VisibilityTable<R> {
         var entry = entries.get(lease.messageId());
         if (entry != null && entry.isHidden) {
             reveal(entry);
+            if (lease.handle() < 0) {
+                noteEnd(entry);
+            }
             entry.lease = lease;
             insert(entry, lease.visibleAt(), lease.handle() != Lease.NO_HANDLE);
         }
@@ -222,6 +232,7 @@ public final class VisibilityTable<R> {
             var next = hidden.first();
             if (next.isOwned) {
                 totals.leaseExpired();
+                noteEnd(next);
             }
             var message = remove(next);
             if (message != null) {
@@ -322,6 +333,9 @@ public final class VisibilityTable<R> {
     /** Removes the entry of a deleted message. */
     public synchronized void forget(long messageId) {
         var entry = entries.remove(messageId);
+        if (entry != null) {
+            forgetEnd(entry);
+        }
         if (entry != null && entry.isHidden) {
             reveal(entry);
         }
@@ -339,6 +353,7 @@ public final class VisibilityTable<R> {
         unpaged = 0;
         entries.clear();
         byHandle.clear();
+        ended.clear();
         hidden.clear();
         delayed.clear();
         empty = true;
@@ -377,6 +392,26 @@ public final class VisibilityTable<R> {
     /** Returns how many of the hidden messages are not paged. */
     public synchronized long unpaged() {
         return unpaged;
+    }
+
+    /** Returns the lease of this handle if it has expired or was released, and its message has had no other since. */
+    public synchronized Optional<Lease> endedLease(long handle) {
+        return Optional.ofNullable(ended.get(handle));
+    }
+
+    private void noteEnd(Entry<R> entry) {
+        if (entry.lease != null && entry.lease.handle() > 0) {
+            forgetEnd(entry);
+            entry.endedHandle = entry.lease.handle();
+            ended.put(entry.endedHandle, entry.lease);
+        }
+    }
+
+    private void forgetEnd(Entry<R> entry) {
+        if (entry.endedHandle > 0) {
+            ended.remove(entry.endedHandle);
+            entry.endedHandle = 0;
+        }
     }
 
     private Entry<R> entry(long messageId) {
@@ -441,6 +476,7 @@ public final class VisibilityTable<R> {
         private @Nullable Lease lease;
         private @Nullable R message;
         private Receiver receiver = Receiver.UNKNOWN;
+        private long endedHandle;
         private long until;
         private long bytes;
         private boolean isHidden;

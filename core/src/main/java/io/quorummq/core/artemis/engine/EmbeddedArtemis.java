@@ -79,6 +79,7 @@ import io.quorummq.core.artemis.split.LoadSampler;
 import io.quorummq.core.artemis.split.SplitCheck;
 import io.quorummq.core.artemis.storage.PageTransactionCleaner;
 import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.artemis.storage.commit.TimedDeduplication;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.tenant.ConsumerTracker;
 import io.quorummq.core.artemis.tenant.ForeignAddressGuard;
@@ -200,6 +201,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new SeenEngine(server, context.clock(), settings.flagsQpidJms()),
                 new ReplacedPagedValues(server, context.level()),
                 new LeaseLoader(queues),
+                new TimedDeduplication(server, context.budget(), context.clock()),
                 new RewindEngine(server, context, settings.rewindDiskMax()),
                 new PluginEngine(server, security.owners()::of, context.budget(), context.clock()),
                 new TraceEngine(server, server::traceFiles, topics.traced(), settings.trace(), context.clock()),

@@ -425,6 +425,15 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
         leases.reacknowledged(tx, ref);
     }
 
+    /** Removes the message that follows a taken one in its ordered group if it is accepted, and returns whether it did. */
+    synchronized boolean takeNextInGroup(MessageReference taken, Predicate<MessageReference> accepts) {
+        var next = groups.takeNextInGroup(taken, accepts);
+        if (next != null) {
+            refRemoved(next);
+        }
+        return next != null;
+    }
+
     /** Removes the waiting messages with these IDs, whose groups wait until they are acknowledged or returned. */
     public synchronized List<MessageReference> takeInFlight(Set<Long> ids) {
         var taken = take(ref -> ids.contains(ref.getMessageID()), ids.size(), false);

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.queue.gate.MessageTransit;
 import io.quorummq.core.artemis.queue.trace.TraceClientContext;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.queue.BrokerClosedException;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Consumer;
@@ -228,33 +230,61 @@ public final class LongPollConsumer implements Consumer {
             groupOrder.begin();
             return HandleStatus.BUSY;
         }
-        // A worker that crashes on one message lets the leases of its whole batch expire.
-        var isAlone = next.reading().limitsAttempts() && queue.retries().isLastRetry(ref);
-        if (isAlone && !next.taken().isEmpty()) {
-            return HandleStatus.BUSY;
-        }
-        try {
-            if (!next.reading().canRead(ref, sizes)) {
-                return HandleStatus.NO_MATCH;
-            }
-            var message = ref.getMessage();
-            next.take(ref, Math.max(ConversionSizeLimit.of(message), message.getEncodeSize()));
-        } catch (Throwable e) {
-            // Artemis would remove this consumer. Reading fails again under the lease, where it is logged and counted.
-            next.take(ref, 0);
+        var status = offer(next, ref);
+        if (status != HandleStatus.HANDLED) {
+            return status;
         }
         if (next.taken().size() == 1) {
             served.add(new Served(next, queue.transit().start()));
         }
-        if (isAlone || next.isFull(sizes)) {
-            waiting.remove(next);
-        }
+
         if (!closing) {
             closing = true;
             // Runs after the current delivery loop, so that a batch includes all messages that the loop delivers.
             queue.getExecutor().execute(this::respondToServed);
         }
         return HandleStatus.HANDLED;
+    }
+
+    /** Adds the message to the request if it may have it. A request that can take no more stops waiting. */
+    private HandleStatus offer(PendingReceive<?> request, MessageReference ref) {
+        // A worker that crashes on one message lets the leases of its whole batch expire.
+        var isAlone = request.reading().limitsAttempts() && queue.retries().isLastRetry(ref);
+        if (isAlone && !request.taken().isEmpty()) {
+            return HandleStatus.BUSY;
+        }
+        try {
+            if (!request.reading().canRead(ref, sizes)) {
+                return HandleStatus.NO_MATCH;
+            }
+            var message = ref.getMessage();
+            request.take(ref, Math.max(ConversionSizeLimit.of(message), message.getEncodeSize()));
+        } catch (Throwable e) {
+            // Artemis would remove this consumer. Reading fails again under the lease, where it is logged and counted.
+            request.take(ref, 0);
+        }
+        if (isAlone || request.isFull(sizes)) {
+            waiting.remove(request);
+        }
+        return HandleStatus.HANDLED;
+    }
+
+    /** Fills a request with the messages that follow its own in their groups. An expired one is left to the delivery loop. */
+    private void addRestOfGroups(PendingReceive<?> request) {
+        Predicate<MessageReference> accepts = ref -> waiting.contains(request)
+                && request.reading().isReady(request.taken().size())
+                && !ref.getMessage().isExpired()
+                && offer(request, ref) == HandleStatus.HANDLED;
+        try {
+            for (var first : List.copyOf(request.taken())) {
+                var hasMore = true;
+                while (hasMore) {
+                    hasMore = queue.takeNextInGroup(first, accepts);
+                }
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("Failed to read the next message of a group in queue {}", queue.getName(), e);
+        }
     }
 
     private @Nullable PendingReceive<?> nextWaiting() {
@@ -279,6 +309,9 @@ public final class LongPollConsumer implements Consumer {
             served.clear();
             closing = false;
             answering += answers.size();
+            if (queue.rules().isOn(QueueAttribute.GROUP_BATCHES)) {
+                answers.forEach(answer -> addRestOfGroups(answer.request()));
+            }
             answers.forEach(answer -> waiting.remove(answer.request()));
             answers.forEach(answer -> answer.request().taken().forEach(this::resetGroup));
         }

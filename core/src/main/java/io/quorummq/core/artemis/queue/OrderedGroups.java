@@ -13,6 +13,7 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.apache.activemq.artemis.utils.collections.LinkedListIterator;
 import org.apache.activemq.artemis.utils.collections.PriorityLinkedList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the messages of each group of one queue one at a time, in order, while the queue has the attribute
@@ -145,6 +146,13 @@ public final class OrderedGroups {
         if (isConfigured && isOn() && queue.getGroupCount() > 0) {
             queue.resetAllGroups();
         }
+    }
+
+    /** Works like {@link GroupSchedule#takeNextInGroup}. The caller must hold the queue's monitor. */
+    @Nullable
+    MessageReference takeNextInGroup(MessageReference inFlight, Predicate<MessageReference> accepts) {
+        var schedule = messages.schedule();
+        return schedule == null ? null : schedule.takeNextInGroup(inFlight.getMessageID(), accepts);
     }
 
     /** Unblocks the group of a message that has left the queue. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.message.convert.FailureReport;
+import io.quorummq.core.artemis.queue.balance.RemovalReasons;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.queue.gate.VisibilityGate;
 import io.quorummq.core.artemis.queue.lease.UnreadMessageRemover;
@@ -11,6 +12,7 @@ import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.message.DeliveryFailure;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.LeaseControl;
+import io.quorummq.core.queue.MessageEnd;
 import io.quorummq.core.visibility.Lease;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,8 +21,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +125,34 @@ public final class QueueLeaseControl implements LeaseControl {
             var isMoved = tryRemove(handle.value(), context.now(), rejection);
             return isMoved ? operation.whenDurable(true) : invalid(operation);
         });
+    }
+
+    /** Deletes the messages whose leases have ended and that have not been delivered since. Completes with the other handles. */
+    public CompletableFuture<List<ReceiptHandle>> deleteEnded(List<ReceiptHandle> handles) {
+        return onQueueThread(operation -> {
+            queue.due().releaseUntil(context.now());
+            return operation.whenDurable(changeEach(handles, this::deleteEnded));
+        });
+    }
+
+    private boolean deleteEnded(long handle) throws Exception {
+        var lease = queue.table().endedLease(handle).orElse(null);
+        if (lease == null) {
+            return false;
+        }
+        var id = lease.messageId();
+        Predicate<MessageReference> isUndelivered =
+                ref -> ref.getMessageID() == id && ref.getDeliveryCount() == lease.receiveCount();
+        var taken = queue.table()
+                .peek(id)
+                .filter(isUndelivered)
+                .flatMap(_ -> queue.table().takeMessage(id))
+                .or(() -> queue.take(isUndelivered, 1, false).stream().findAny());
+        if (taken.isPresent()) {
+            RemovalReasons.state(taken.get(), MessageEnd.ACKNOWLEDGED);
+            queue.acknowledge(null, taken.get(), AckReason.NORMAL, null, false);
+        }
+        return taken.isPresent();
     }
 
     private CompletableFuture<Boolean> invalid(StorageOperation operation) {

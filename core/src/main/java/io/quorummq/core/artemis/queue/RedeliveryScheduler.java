@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.visibility.Lease;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -52,7 +53,8 @@ public final class RedeliveryScheduler {
         if (lease == null) {
             return false;
         }
-        var due = lease.visibleAt() + queue.retries().beginRetry(lease.receiveCount());
+        var pause = queue.retries().beginRetry(lease.receiveCount());
+        var due = lease.visibleAt() + (queue.rules().isOn(QueueAttribute.PLAIN_LEASES) ? 0 : pause);
         var delayMillis = due - context.now();
         if (delayMillis > 0 && tryPostpone(ref, delayMillis)) {
             return true;

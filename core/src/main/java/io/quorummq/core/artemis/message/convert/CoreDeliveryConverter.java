@@ -131,6 +131,7 @@ final class CoreDeliveryConverter implements DeliveryConverter {
         // STOMP and OpenWire consumers would otherwise see this property.
         converted.removeProperty(InternalProperties.ENQUEUED);
         converted.removeProperty(InternalProperties.TOPIC);
+        converted.removeProperty(InternalProperties.ANNOTATION);
         if (head != null && head.getMessageId() != null) {
             ids.assignSubstituteId(head.getMessageId(), head.getReplyTo() != null, converted);
         }

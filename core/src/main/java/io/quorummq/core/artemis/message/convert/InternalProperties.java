@@ -15,5 +15,8 @@ public final class InternalProperties {
     /** The property in which a published message may record the address of its topic. */
     public static final SimpleString TOPIC = SimpleString.of(PREFIX + "TOPIC");
 
+    /** The property that holds the annotation of an SQS message. */
+    public static final SimpleString ANNOTATION = SimpleString.of(PREFIX + "ANNOTATION");
+
     private InternalProperties() {}
 }

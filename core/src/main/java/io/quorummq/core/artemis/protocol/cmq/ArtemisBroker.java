@@ -36,6 +36,7 @@ import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DeferredResponses;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
+import io.quorummq.core.artemis.storage.commit.TimedDeduplication;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.artemis.tenant.ArtemisTenants;
 import io.quorummq.core.artemis.tenant.ConsumerTracker;
@@ -135,7 +136,8 @@ public final class ArtemisBroker implements Broker {
         this.names = new DestinationNames(
                 server.getConfiguration(), context.part(TenantEngine.class).owners());
         this.records = context.part(QueueRecords.class);
-        this.sender = new CmqSender(server, repeatedSends, policy, context.clock());
+        this.sender =
+                new CmqSender(server, repeatedSends, context.part(TimedDeduplication.class), policy, context.clock());
         this.deletion = new LeasedMessageDeleter(server, answers);
         this.answers = answers;
         this.control = new FutureExecutor(server.getExecutorFactory().getExecutor());
@@ -515,6 +517,12 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
+    public CompletionStage<List<MessageId>> sendDistinct(
+            QueueRecord queue, List<NewMessage> messages, List<String> keys) {
+        return sender.sendDistinct(sendTarget(queue), queue, messages, keys);
+    }
+
+    @Override
     public CompletableFuture<List<Delivery>> receive(
             QueueRecord queue, int max, Duration wait, Duration visibility, Receiver receiver) {
         var gate = gate(queue.name());
@@ -538,12 +546,26 @@ public final class ArtemisBroker implements Broker {
     @Override
     public CompletionStage<List<ReceiptHandle>> deleteLeased(QueueRecord queue, List<ReceiptHandle> handles) {
         var gate = gate(queue.name());
-        return deletion.delete(gate, gate.leases(), handles);
+        var deleted = deletion.delete(gate, gate.leases(), handles);
+        return !QueueAttribute.LATE_DELETES.isOn(queue.attributes())
+                ? deleted
+                : deleted.thenCompose(invalid -> invalid.isEmpty()
+                        ? deleted
+                        : new QueueLeaseControl(gate, server, context, answers).deleteEnded(invalid));
+    }
+
+    @Override
+    public boolean hasReceived(QueueRecord queue, long storedId) {
+        return gate(queue.name()).table().lease(storedId).isPresent();
     }
 
     private void requireStorable(QueueName name, QueueAttributes attributes) {
         names.requireStorable("queueName", name);
         attributes.deadLetterQueue().ifPresent(target -> names.requireStorable("deadLetterQueue", target));
+        if (!context.level().allows(FeatureLevel.SQS) && attributes.sqsSetting().isPresent()) {
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "queueName", name, "no " + attributes.sqsSetting().get() + " until every node is upgraded");
+        }
         var isNew = attributes
                         .deadLetterPolicy()
                         .filter(policy -> !policy.isComplete())

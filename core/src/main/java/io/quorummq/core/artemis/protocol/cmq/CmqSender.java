@@ -16,6 +16,7 @@ import io.quorummq.core.artemis.queue.send.SendRejectedException;
 import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.DuplicateSendHandler;
 import io.quorummq.core.artemis.storage.commit.IdempotentSender;
+import io.quorummq.core.artemis.storage.commit.TimedDeduplication;
 import io.quorummq.core.artemis.storage.message.ApiMessageEncoder;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.MessageId;
@@ -45,8 +46,15 @@ final class CmqSender {
     private final SendPolicy policy;
     private final ApiMessageEncoder encoder;
     private final IdempotentSender sendsOnce;
+    private final TimedDeduplication recent;
 
-    CmqSender(ActiveMQServer server, DuplicateSendHandler repeatedSends, SendPolicy policy, InstantSource clock) {
+    CmqSender(
+            ActiveMQServer server,
+            DuplicateSendHandler repeatedSends,
+            TimedDeduplication recent,
+            SendPolicy policy,
+            InstantSource clock) {
+        this.recent = recent;
         this.server = server;
         this.policy = policy;
         this.encoder = new ApiMessageEncoder(server, clock, policy::ownerOf);
@@ -60,7 +68,7 @@ final class CmqSender {
         // The copies of diverts and send-to-dla-on-no-route must not outlast a rejection.
         var mayReject = queue.getFilter() != null || !queue.isEnabled() || queue.isPurgeOnNoConsumers();
         var tx = messages.size() == 1 && !mayReject ? null : new TransactionImpl(server.getStorageManager());
-        return store(queue, messages, ids, ids, tx);
+        return store(queue, messages, ids, ids, tx, _ -> {});
     }
 
     /** Sends messages idempotently. They are stored only once, however often the send is retried with the same id. */
@@ -77,8 +85,21 @@ final class CmqSender {
 
             @Override
             public CompletableFuture<List<MessageId>> store(List<MessageId> shown, Transaction tx) {
-                return CmqSender.this.store(queue, messages, newIds(shown.size()), shown, tx);
+                return CmqSender.this.store(queue, messages, newIds(shown.size()), shown, tx, _ -> {});
             }
+        });
+    }
+
+    /** Sends the messages whose keys the queue has not had within the deduplication window. */
+    CompletableFuture<List<MessageId>> sendDistinct(
+            GateQueue queue, QueueRecord rules, List<NewMessage> messages, List<String> keys) {
+        policy.check(SendPath.UNLIMITED, ApiSend.request(queue, rules, messages));
+        var all = newIds(messages.size());
+        return recent.send(queue.getID(), keys, all, (indexes, addition) -> {
+            var fresh = indexes.stream().map(messages::get).toList();
+            var ids = indexes.stream().map(all::get).toList();
+            policy.check(SendPath.CMQ_SEND, ApiSend.request(queue, rules, fresh));
+            return store(queue, fresh, ids, ids, new TransactionImpl(server.getStorageManager()), addition);
         });
     }
 
@@ -102,7 +123,8 @@ final class CmqSender {
             List<NewMessage> messages,
             List<MessageId> ids,
             List<MessageId> shown,
-            @Nullable Transaction tx) {
+            @Nullable Transaction tx,
+            TimedDeduplication.Addition addition) {
         try (var operation = new StorageOperation(server)) {
             try {
                 for (var i = 0; i < messages.size(); i++) {
@@ -110,6 +132,9 @@ final class CmqSender {
                     route(queue, encoder.forQueue(messages.get(i), id, shown.get(i), queue.getAddress()), tx);
                 }
                 DeletedQueueSendGuard.requireOpen(queue);
+                if (tx != null) {
+                    addition.addTo(tx);
+                }
             } catch (Exception e) {
                 if (tx != null) {
                     // Otherwise the messages already routed would still count toward the size of the address.

@@ -9,6 +9,7 @@ import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.queue.QueueTags;
 import io.quorummq.core.tenant.TenantName;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -47,6 +48,9 @@ final class QueueRecordJson {
         if (attributes.trace()) {
             members.put("trace", true);
         }
+        if (!attributes.tags().isEmpty()) {
+            members.put(QueueTags.PARAMETER, attributes.tags().values());
+        }
         attributes.deadLetterPolicy().ifPresent(policy -> {
             policy.target().ifPresent(target -> members.put("deadLetterQueue", target.value()));
             policy.maxReceiveCount().ifPresent(count -> members.put("maxReceiveCount", count));
@@ -57,8 +61,13 @@ final class QueueRecordJson {
 
     static QueueRecord read(QueueName name, String id, String text) {
         var fields = new HashMap<String, String>();
+        QueueTags tags;
         try {
-            Json.parse(text.getBytes(UTF_8)).forEach((field, value) -> fields.put(field, String.valueOf(value)));
+            var members = Json.parse(text.getBytes(UTF_8));
+            tags = members.remove(QueueTags.PARAMETER) instanceof Map<?, ?> stored
+                    ? QueueTags.of(stored)
+                    : QueueTags.NONE;
+            members.forEach((field, value) -> fields.put(field, String.valueOf(value)));
         } catch (IllegalArgumentException e) {
             throw new IllegalStateException("the stored attributes of queue " + name + " cannot be read: " + text, e);
         }
@@ -75,7 +84,8 @@ final class QueueRecordJson {
                         .filter(attribute -> attribute.isOptional() && fields.containsKey(attribute.parameter()))
                         .collect(Collectors.toMap(
                                 Function.identity(),
-                                attribute -> attribute.valueOf(new BigDecimal(fields.get(attribute.parameter()))))));
+                                attribute -> attribute.valueOf(new BigDecimal(fields.get(attribute.parameter()))))),
+                tags);
         return new QueueRecord(
                 name,
                 id,

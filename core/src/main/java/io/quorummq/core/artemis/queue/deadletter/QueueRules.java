@@ -75,6 +75,11 @@ public final class QueueRules {
         return record().filter(QueueRecord::governed).map(QueueRecord::attributes);
     }
 
+    public boolean isOn(QueueAttribute flag) {
+        var known = record;
+        return known != null && flag.isOn(known.attributes());
+    }
+
     /** Returns the queue's own limit on attempts, or 0 if it has none. */
     public int maxReceiveCount() {
         return maxReceiveCount;

@@ -45,7 +45,7 @@ public record ApiSend(
                 SendRules.of(record),
                 messages.size(),
                 List.of(),
-                !messages.get(0).delay().isZero(),
+                messages.stream().anyMatch(message -> !message.delay().isZero()),
                 () -> messages.stream().mapToLong(NewMessage::size).sum());
     }
 

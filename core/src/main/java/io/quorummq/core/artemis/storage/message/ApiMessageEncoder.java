@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.message;
 
+import io.quorummq.core.artemis.message.convert.InternalProperties;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.NewMessage;
@@ -8,6 +9,7 @@ import io.quorummq.core.message.ReplyTo;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.core.topic.PublishedMessage;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Date;
@@ -102,6 +104,9 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
         if (!message.sender().isEmpty()) {
             MessageIds.noteSender(encoded, message.sender());
         }
+        metadata.annotation()
+                .ifPresent(text -> encoded.putExtraBytesProperty(
+                        InternalProperties.ANNOTATION, text.getBytes(StandardCharsets.UTF_8)));
         return encoded.setAddress(address);
     }
 

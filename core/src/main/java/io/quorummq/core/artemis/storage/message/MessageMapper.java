@@ -153,9 +153,11 @@ public final class MessageMapper {
         return new Delivery(
                 id,
                 new MessageId(MessageIds.origin(message, id.value())),
+                ref.getMessageID(),
                 new ReceiptHandle(lease.handle()),
                 body.text(),
                 body.isBase64(),
+                body.isStructured(),
                 Instant.ofEpochMilli(enqueued > 0 ? enqueued : lease.firstReceived()),
                 Instant.ofEpochMilli(lease.firstReceived()),
                 Instant.ofEpochMilli(lease.visibleAt()),

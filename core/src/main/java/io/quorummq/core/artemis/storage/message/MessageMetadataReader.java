@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.message;
 
+import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.message.convert.ContentTypes;
 import io.quorummq.core.artemis.message.convert.CoreValueConverter;
+import io.quorummq.core.artemis.message.convert.InternalProperties;
 import io.quorummq.core.artemis.message.convert.MqttFields;
 import io.quorummq.core.message.MessageMetadata;
 import io.quorummq.core.message.MessageSize;
@@ -10,6 +12,7 @@ import io.quorummq.core.message.PropertyValue;
 import io.quorummq.core.message.Publication;
 import io.quorummq.core.message.ReplyTo;
 import io.quorummq.core.message.ReservedProperties;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +91,11 @@ public final class MessageMetadataReader {
     }
 
     private MessageMetadata readAll(Message message) {
+        var annotation = MessageIds.bytes(message, InternalProperties.ANNOTATION);
+        if (annotation.length > 0) {
+            metadata.annotation(new String(annotation, StandardCharsets.UTF_8));
+            bytesLeft += Limits.DEFAULT.messageBytes(); // The attributes of an SQS message may take its whole size.
+        }
         if (message.getExpiration() > 0) {
             metadata.expiration(Instant.ofEpochMilli(message.getExpiration()));
         }

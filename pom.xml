@@ -23,6 +23,7 @@
     <module>ratis-replication</module>
     <module>ratis-replication/control-plane</module>
     <module>cmq-rest-bridge</module>
+    <module>cmq-rest-bridge/sqs</module>
     <module>jms-adapter</module>
     <module>distribution/src/test/clients/cmq-sdk</module>
     <module>distribution/src/test/clients/javax-jms</module>
@@ -54,6 +55,7 @@
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <commons-text.version>1.15.0</commons-text.version>
     <commons-io.version>2.22.0</commons-io.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <micrometer.version>1.18.1</micrometer.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
@@ -181,6 +183,11 @@
       <dependency>
         <groupId>io.quorummq</groupId>
         <artifactId>cmq-rest-bridge</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>sqs-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -443,6 +450,27 @@
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-util</artifactId>
         <version>${asm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sqs</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <!-- The tests use the JDK's HTTP client, because these two would change the versions of our libraries. -->
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>com.qcloud</groupId>

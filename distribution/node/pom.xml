@@ -31,6 +31,10 @@
       <artifactId>cmq-rest-bridge</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.quorummq</groupId>
+      <artifactId>sqs-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-stomp-protocol</artifactId>
     </dependency>

@@ -58,6 +58,7 @@ final class TwoRouters implements AutoCloseable {
                     node.assembly().credentials(),
                     tenant -> 0,
                     ranges,
+                    List.of(),
                     new JsonResponseCodec(true),
                     new Random(1),
                     new SimpleMeterRegistry());

@@ -153,6 +153,11 @@ public final class ActionRegistry {
      *     return the host that the caller used
      */
     public ActionRegistry(List<String> advertisedAddresses) {
+        this(advertisedAddresses, List.of());
+    }
+
+    /** Creates a registry that also has the actions of another module. */
+    public ActionRegistry(List<String> advertisedAddresses, List<Action> foreign) {
         var all = List.of(
                 new CreateQueue(),
                 new ListQueue(),
@@ -194,7 +199,7 @@ public final class ActionRegistry {
                 new ClearSubscriptionFilterTags(),
                 new Unsubscribe(),
                 new RetrySubscription());
-        byName = Stream.of(all, MANAGEMENT, new V3Actions().all())
+        byName = Stream.of(all, MANAGEMENT, new V3Actions().all(), foreign)
                 .<Action>flatMap(List::stream)
                 .collect(Collectors.toMap(action -> lower(action.name()), Function.identity()));
         SelectionActions.ALIASES.forEach((name, alias) -> byName.put(lower(alias), named(name)));

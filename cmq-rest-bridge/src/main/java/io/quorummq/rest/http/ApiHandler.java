@@ -27,6 +27,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Scheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Jetty handler for the CMQ API and the REST API, which never blocks a thread on network I/O. A request is passed on
@@ -48,15 +49,18 @@ final class ApiHandler extends Handler.Abstract {
     private final CmqRequestHandler cmq;
     private final RestApi rest;
     private final RestDispatcher resources;
+    private final @Nullable ForeignApi foreign;
     private final RequestRouter requests;
     private final JsonResponseCodec answers;
     private final RequestBody.BodyLimits bounds;
+    private final RequestBody.BodyLimits foreignBounds;
     private final long millisPerMegabyte;
     private final Scheduler scheduler;
 
     ApiHandler(
             CmqRequestHandler cmq,
             RestApi rest,
+            @Nullable ForeignApi foreign,
             RequestRouter requests,
             JsonResponseCodec answers,
             RestSettings settings,
@@ -67,6 +71,8 @@ final class ApiHandler extends Handler.Abstract {
         this.requests = requests;
         this.answers = answers;
         this.bounds = new RequestBody.BodyLimits(settings);
+        this.foreign = foreign;
+        this.foreignBounds = bounds.times(ForeignApi.BODY_FACTOR);
         this.millisPerMegabyte = settings.requestTimeout().toMillis();
         this.scheduler = scheduler;
     }
@@ -87,7 +93,9 @@ final class ApiHandler extends Handler.Abstract {
         var path = request.getHttpURI().getPath();
         var method = request.getMethod();
         var encoding = request.getHeaders().get(HttpHeader.CONTENT_ENCODING);
-        if (RestApi.serves(request)) {
+        if (foreign != null && foreign.serves(request)) {
+            serveForeign(foreign, request, response, done);
+        } else if (RestApi.serves(request)) {
             serveRest(request, response, done);
         } else if (isAmbiguous(request.getHttpURI())) {
             response.getHeaders().put(CLOSE);
@@ -179,14 +187,36 @@ final class ApiHandler extends Handler.Abstract {
             Callback callback,
             boolean isAuthenticated,
             BiConsumer<byte[], Callback> serve) {
-        var body = RequestBody.read(request, bounds, scheduler, isAuthenticated);
+        whenRead(
+                RequestBody.read(request, bounds, scheduler, isAuthenticated),
+                callback,
+                serve,
+                (refusal, done) -> rejectAndClose(response, done, refusal));
+    }
+
+    private void serveForeign(ForeignApi api, Request request, Response response, Callback callback) {
+        whenRead(
+                RequestBody.read(request, foreignBounds, scheduler, false),
+                callback,
+                (body, done) -> api.serve(request, body, timed(request, response), done),
+                (refusal, done) -> {
+                    response.getHeaders().put(CLOSE);
+                    api.rejectBody(refusal, response, done);
+                });
+    }
+
+    private static void whenRead(
+            RequestBody body,
+            Callback callback,
+            BiConsumer<byte[], Callback> serve,
+            BiConsumer<CmqException, Callback> reject) {
         var done = Callback.from(callback, body::release);
         CompletionStage<byte[]> whole = body;
         whole.whenComplete((bytes, failure) -> {
             if (failure == null) {
                 serve.accept(bytes, done);
             } else if (failure instanceof CmqException refusal) {
-                rejectAndClose(response, done, refusal);
+                reject.accept(refusal, done);
             } else {
                 done.failed(failure);
             }

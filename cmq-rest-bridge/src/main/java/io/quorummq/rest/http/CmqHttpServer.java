@@ -38,6 +38,7 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.SslConnectionFactory;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,6 +73,16 @@ public final class CmqHttpServer implements AutoCloseable {
      * @param clock the clock used to check the age of signed requests
      */
     public CmqHttpServer(RestSettings settings, RequestRouter requests, Credentials credentials, InstantSource clock) {
+        this(settings, requests, credentials, clock, null);
+    }
+
+    /** Creates a server that also serves the API of another module. */
+    public CmqHttpServer(
+            RestSettings settings,
+            RequestRouter requests,
+            Credentials credentials,
+            InstantSource clock,
+            @Nullable ForeignApi foreign) {
         this.settings = settings;
         this.requests = requests;
         this.tls = tls(settings);
@@ -90,7 +101,7 @@ public final class CmqHttpServer implements AutoCloseable {
         var cmq = new CmqRequestHandler(
                 requests, authentication, answers, routes, new V3RequestHandler(requests, credentials, clock));
         this.rest = new RestApi(settings, requests, credentials, clock, new SecureRandom());
-        server.setHandler(new ApiHandler(cmq, rest, requests, answers, settings, server.getScheduler()));
+        server.setHandler(new ApiHandler(cmq, rest, foreign, requests, answers, settings, server.getScheduler()));
         server.setErrorHandler(new HttpErrorHandler(rest));
     }
 

@@ -189,14 +189,28 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         private final long allBodiesBytes;
         private final long anonymousBytes;
         private final long timeoutMillis;
-        private final AtomicLong reservedBytes = new AtomicLong();
+        private final AtomicLong reservedBytes;
 
         BodyLimits(RestSettings settings) {
-            this.bodyBytes = settings.maxRequestBytes();
-            this.discardedBytes = 8L * settings.maxRequestBytes();
-            this.allBodiesBytes = settings.maxBodyMemoryBytes();
+            this(
+                    settings.maxRequestBytes(),
+                    settings.maxBodyMemoryBytes(),
+                    settings.requestTimeout().toMillis(),
+                    new AtomicLong());
+        }
+
+        /** Returns the limits for larger bodies, which share the same memory. */
+        BodyLimits times(int factor) {
+            return new BodyLimits(factor * bodyBytes, allBodiesBytes, timeoutMillis, reservedBytes);
+        }
+
+        private BodyLimits(int bodyBytes, long allBodiesBytes, long timeoutMillis, AtomicLong reservedBytes) {
+            this.bodyBytes = bodyBytes;
+            this.discardedBytes = 8L * bodyBytes;
+            this.allBodiesBytes = allBodiesBytes;
             this.anonymousBytes = Math.min(allBodiesBytes, Math.max(bodyBytes, allBodiesBytes / 4 * 3));
-            this.timeoutMillis = settings.requestTimeout().toMillis();
+            this.timeoutMillis = timeoutMillis;
+            this.reservedBytes = reservedBytes;
         }
     }
 }

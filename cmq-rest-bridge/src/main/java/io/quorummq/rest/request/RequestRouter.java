@@ -14,9 +14,11 @@ import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Threads;
+import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.ActionRegistry;
 import io.quorummq.rest.action.Reply;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -79,7 +81,7 @@ public final class RequestRouter implements AutoCloseable {
             PeerResponseCodec peerAnswers,
             RandomGenerator random,
             MeterRegistry registry) {
-        this(settings, credentials, layout, tenant -> NameRanges.NONE, peerAnswers, random, registry);
+        this(settings, credentials, layout, tenant -> NameRanges.NONE, List.of(), peerAnswers, random, registry);
     }
 
     /**
@@ -87,6 +89,7 @@ public final class RequestRouter implements AutoCloseable {
      *
      * @param homes returns the home shard of a tenant as far as this node knows; called again for each attempt
      * @param ranges works like {@code homes}, but returns the names that have left the tenant's home
+     * @param foreignActions the actions of other modules
      * @param peerAnswers the format of responses between nodes
      * @param random chooses the first request id
      * @param registry receives the meters, whose names begin with {@code quorummq.cmq}
@@ -96,11 +99,12 @@ public final class RequestRouter implements AutoCloseable {
             Credentials credentials,
             ToIntFunction<TenantName> homes,
             Function<TenantName, NameRanges> ranges,
+            List<Action> foreignActions,
             PeerResponseCodec peerAnswers,
             RandomGenerator random,
             MeterRegistry registry) {
         this.settings = settings;
-        this.actions = new ActionRegistry(settings.advertisedAddresses());
+        this.actions = new ActionRegistry(settings.advertisedAddresses(), foreignActions);
         this.peerAnswers = peerAnswers;
         this.lastId = new AtomicLong(random.nextLong(1_000_000_000_000_000L, 4_000_000_000_000_000_000L));
         this.threads = Threads.discardingTimer("cmq-requests", THREADS);

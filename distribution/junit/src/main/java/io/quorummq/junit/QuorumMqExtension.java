@@ -138,6 +138,11 @@ public abstract sealed class QuorumMqExtension
         return URI.create("http://" + leaderEndpoints().cmq());
     }
 
+    /** Returns the endpoint for an SQS client, whose access key is {@link #secretId()}. Any region works. */
+    public URI sqsUrl() {
+        return cmqUrl().resolve("/");
+    }
+
     /** Returns the URL of the current leader's admin port. */
     public URI adminUrl() {
         return URI.create("http://" + leaderEndpoints().admin());

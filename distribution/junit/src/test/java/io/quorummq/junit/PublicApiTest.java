@@ -29,6 +29,7 @@ final class PublicApiTest {
                 URI stompUrl()
                 URI mqttUrl()
                 URI cmqUrl()
+                URI sqsUrl()
                 URI adminUrl()
                 void beforeAll(ExtensionContext) throws IOException
                 void beforeEach(ExtensionContext) throws IOException

@@ -21,6 +21,7 @@ import io.quorummq.rest.http.JsonResponseCodec;
 import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.EndpointException;
 import io.quorummq.rest.transport.RestSettings;
+import io.quorummq.sqs.SqsApi;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -57,10 +58,16 @@ final class CmqService implements NodeService {
                 metadata.credentials(),
                 tenant -> layout.current().shardOf(tenant),
                 tenant -> layout.current().rangesOf(tenant),
+                SqsApi.actions(),
                 new JsonResponseCodec(settings.gatewayErrors()),
                 node.random(),
                 registry);
-        server = new CmqHttpServer(settings, requests, metadata.credentials(), node.wall());
+        server = new CmqHttpServer(
+                settings,
+                requests,
+                metadata.credentials(),
+                node.wall(),
+                new SqsApi(requests, metadata.credentials(), node.wall()));
         endpoints = new CmqEndpointDirectory(node.address(), first::otherAddresses, node.peers());
         server.bindTo(registry);
         server.routeTo(endpoints);

@@ -386,6 +386,7 @@ final class ArchitectureTest {
                 .resideInAnyPackage(
                         "io.quorummq.core..",
                         "io.quorummq.rest..",
+                        "io.quorummq.sqs..",
                         "io.quorummq.replication..",
                         "io.quorummq.control..",
                         "io.quorummq.node..",

@@ -15,7 +15,8 @@ const DELAY = { units: MILLISECONDS, min: 0, max: 604_800_000, unset: INHERITED 
 
 /** @type {Record<string, Quantity>} */
 const LIMITS = {
-  visibilityTimeout: { label: "Visibility timeout", units: SECONDS, min: 1, max: 43_200, unset: "default" },
+  visibilityTimeout: { label: "Visibility timeout", units: SECONDS, min: 0, max: 43_200, unset: "default" },
+  defaultDelaySeconds: { label: "Default delay", units: SECONDS, min: 1, max: 31_536_000, unset: "none" },
   ackTimeoutSeconds: { label: "Acknowledgement timeout", units: SECONDS, min: 1, max: 604_800 },
   pollingWaitSeconds: { label: "Wait of a receive", units: SECONDS, min: 0, max: 30, unset: "none" },
   msgRetentionSeconds: { label: "Retention", units: SECONDS, min: 30, max: 315_360_000 },

@@ -46,6 +46,25 @@ final class DefinitionsExportImportTest {
     }
 
     @Test
+    void tagsAndTheAttributesOfSqsQueuesSurviveAnExport(@TempDir Path directory) {
+        var file = directory.resolve("tagged.json").toString();
+        shell.out(
+                "queue create tagged timedDeduplication=1 lateDeletes=true defaultDelaySeconds=1m visibilityTimeout=0",
+                "tags={\"queue\":\"a b\"}");
+        var before = shell.out("definitions export");
+        shell.out("definitions export", file);
+        shell.out(
+                "queue set tagged timedDeduplication=0 lateDeletes=0 defaultDelaySeconds=none visibilityTimeout=5 tags=none");
+        assertThat(shell.out("queue show tagged")).doesNotContain("a b");
+
+        shell.out("definitions import", file);
+
+        assertThat(shell.out("definitions export")).isEqualTo(before).contains("a b", "lateDeletes");
+        assertThat(shell.out("queue show tagged")).contains("a b");
+        shell.out("queue delete tagged");
+    }
+
+    @Test
     @Tag("slow")
     void importReproducesDefinitionsWithoutMessages(@TempDir Path directory) throws IOException {
         var file = Files.writeString(directory.resolve("first.json"), "anybody could read this")

@@ -120,6 +120,32 @@ final class SpreadCmqTest {
     }
 
     @Test
+    void sqsListsAndLinksTheQueuesOfAllShards() {
+        var policy = "{\\\"deadLetterTargetArn\\\":\\\"arn:aws:sqs:::mz-sqs\\\",\\\"maxReceiveCount\\\":2}";
+        create("mz-sqs", "ms-sqs");
+        call("SqsCreateQueue queueName=m-sqs SqsRequest={\"Attributes\":{\"RedrivePolicy\":\"" + policy + "\"}}");
+        var urls = new ArrayList<String>();
+
+        for (var token = ""; token != null; ) {
+            var page = call("SqsListQueues SqsRequest={\"QueueNamePrefix\":\"m\",\"MaxResults\":2,\"NextToken\":\""
+                            + token + "\"}")
+                    .members();
+            ((List<?>) page.get("QueueUrls"))
+                    .forEach(url -> urls.add(url.toString().replace("/000000000000/", "")));
+            token = (String) page.get("NextToken");
+        }
+
+        assertThat(urls)
+                .isSorted()
+                .doesNotHaveDuplicates()
+                .contains("m-sqs", "ms-sqs", "mz-sqs")
+                .allMatch(name -> name.startsWith("m"));
+        assertThat(call("SqsListDeadLetterSourceQueues queueName=mz-sqs SqsRequest={}")
+                        .members())
+                .containsEntry("queueUrls", List.of("/000000000000/m-sqs"));
+    }
+
+    @Test
     void dependentsOfAQueueAreFoundOnAllShards() {
         create("m-hub");
         for (var prefix : List.of("a", "m", "mz")) {

@@ -9,14 +9,17 @@ import static org.awaitility.Awaitility.await;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -30,6 +33,7 @@ import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.ListMessageMoveTasksResultEntry;
 import software.amazon.awssdk.services.sqs.model.ListQueuesResponse;
+import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.QueueDoesNotExistException;
 import software.amazon.awssdk.services.sqs.model.QueueNameExistsException;
 import software.amazon.awssdk.services.sqs.model.ResourceNotFoundException;
@@ -177,6 +181,81 @@ final class SqsQueuesTest {
                 .isInstanceOf(ResourceNotFoundException.class);
         sqs.purgeQueue(request -> request.queueUrl(dead));
         assertThat(user.poll(dead)).isEmpty();
+    }
+
+    @Test
+    void userHasOnlyItsTenantAndItsPermissions() throws Exception {
+        var key = "keyOfTheTestUser";
+        var ours = user.create("guarded");
+        user.send(ours, "secret");
+        rest("PUT", "tenants/acme", "{}");
+        rest(
+                "PUT",
+                "users/AKIDacme",
+                "{\"tenant\":\"acme\",\"roles\":[\"quorummq-full-access\"],\"secretKey\":\"" + key + "\"}");
+        rest("PUT", "users/AKIDsender", "{\"roles\":[\"quorummq-send:guarded\"],\"secretKey\":\"" + key + "\"}");
+
+        try (var acme = SqsUser.of(broker, "AKIDacme", key);
+                var sender = SqsUser.of(broker, "AKIDsender", key)) {
+            assertFails("NonExistentQueue", "guarded", () -> acme.poll(ours));
+            assertThat(acme.poll(acme.create("guarded"))).isEmpty();
+            assertThat(acme.sqs().listQueues().queueUrls())
+                    .noneMatch(url -> url.contains("acme") || url.contains("defaults"));
+
+            sender.send(
+                    sender.sqs()
+                            .getQueueUrl(request -> request.queueName("guarded"))
+                            .queueUrl(),
+                    "allowed");
+            assertThat(sender.sqs().listQueues().queueUrls()).containsExactly(ours);
+            var message = user.next(ours);
+            var arn = user.attributes(ours).get("QueueArn");
+            for (var denied : List.<ThrowingCallable>of(
+                    () -> sender.poll(ours),
+                    () -> sender.delete(ours, message),
+                    () -> sender.setVisibility(ours, message, 0),
+                    () -> sender.create("other"),
+                    () -> sender.set(ours, "DelaySeconds", "1"),
+                    () -> sender.sqs()
+                            .tagQueue(request -> request.queueUrl(ours).tags(Map.of("a", "b"))),
+                    () -> sender.sqs().purgeQueue(request -> request.queueUrl(ours)),
+                    () -> sender.sqs().deleteQueue(request -> request.queueUrl(ours)),
+                    () -> sender.sqs().startMessageMoveTask(request -> request.sourceArn(arn)))) {
+                assertFails("AccessDenied", "permission", denied);
+            }
+        }
+    }
+
+    @Test
+    void restCanUseTheSameAttributes() throws Exception {
+        rest(
+                "PUT",
+                "queues/native",
+                "{\"timedDeduplication\":true,\"lateDeletes\":true,\"visibilityTimeout\":0,\"tags\":{\"team\":\"billing\"}}");
+        var url = user.create("native");
+        var batch = "{\"deduplicationId\":\"d\",\"messages\":[{\"body\":\"a\"},{\"body\":\"b\"}]}";
+
+        assertThat(rest("POST", "queues/native/batch-send", batch))
+                .isEqualTo(rest("POST", "queues/native/batch-send", batch));
+
+        assertThat(user.poll(url)).map(Message::body).containsExactly("a", "b");
+        assertThat(sqs.listQueueTags(request -> request.queueUrl(url)).tags()).isEqualTo(Map.of("team", "billing"));
+        assertThat(rest("GET", "queues/native", ""))
+                .contains("\"lateDeletes\":true", "\"tags\":{\"team\":\"billing\"}");
+    }
+
+    private static String rest(String method, String path, String json) throws Exception {
+        var login = Base64.getEncoder()
+                .encodeToString((broker.secretId() + ":" + broker.secretKey()).getBytes(StandardCharsets.UTF_8));
+        var request = HttpRequest.newBuilder(broker.sqsUrl().resolve("/api/v1/" + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                .header("Authorization", "Basic " + login)
+                .header("Content-Type", "application/json");
+        try (var http = HttpClient.newHttpClient()) {
+            var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).as(response.body()).isLessThan(300);
+            return response.body();
+        }
     }
 
     @Test

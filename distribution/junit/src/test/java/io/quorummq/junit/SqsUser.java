@@ -4,6 +4,7 @@ package io.quorummq.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +27,12 @@ record SqsUser(SqsClient sqs) implements AutoCloseable {
     }
 
     static SqsUser of(QuorumMqExtension broker, String accessKey, String secretKey) {
+        return of(broker.sqsUrl(), accessKey, secretKey);
+    }
+
+    static SqsUser of(URI endpoint, String accessKey, String secretKey) {
         return new SqsUser(SqsClient.builder()
-                .endpointOverride(broker.sqsUrl())
+                .endpointOverride(endpoint)
                 .region(Region.EU_WEST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKey, secretKey)))
                 .overrideConfiguration(settings -> settings.retryStrategy(AwsRetryStrategy.doNotRetry()))

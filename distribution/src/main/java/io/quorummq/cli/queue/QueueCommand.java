@@ -39,7 +39,9 @@ public final class QueueCommand extends CmqCommand implements Runnable {
     private static final String ATTRIBUTES =
             "Attributes: retentionSeconds, maxMessages, maxMessageBytes, visibilityTimeout, waitSeconds, rewindSeconds, trace,"
                     + " orderedGroups, ackTimeoutSeconds, maxReceiveCount, deadLetterPolicy.queue, retryDelayMillis, retryMultiplier,"
-                    + " maxRetryDelayMillis, retryJitter, deadLetterPolicy, or their CMQ names; values may have units, as in 7d"
+                    + " maxRetryDelayMillis, retryJitter, deadLetterPolicy, defaultDelaySeconds, timedDeduplication,"
+                    + " contentDeduplication, groupDeduplication, groupBatches, lateDeletes, plainLeases, tags (a JSON object),"
+                    + " or their CMQ names; values may have units, as in 7d"
                     + " or 1MB, and the value none removes an attribute";
 
     private final ConfirmationPrompt consent;

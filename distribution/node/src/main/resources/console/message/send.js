@@ -3,8 +3,9 @@
 import { nameText } from "../format.js";
 import { html, useState } from "../lib/preact.js";
 import { openDialog } from "../parts/dialog.js";
-import { Field } from "../parts/form.js";
-import { quantityFields, SECONDS } from "../parts/quantities.js";
+import { Awaits, Field } from "../parts/form.js";
+import { quantityFields, quantityText, SECONDS } from "../parts/quantities.js";
+import { useQuery } from "../query.js";
 import { fileBody } from "./body.js";
 import { PropertyRows, propertyParameters } from "./properties.js";
 
@@ -67,6 +68,21 @@ async function messageParameters(form) {
 }
 
 /**
+ * The input for a delay, and the attributes of the queue that affect a send.
+ * @param {{ queueName: string }} props
+ */
+function DelayInput({ queueName }) {
+  const { data, error } = useQuery("GetQueueAttributes", { queueName }, { live: false });
+  const usual = `${data?.defaultDelaySeconds ?? ""}`;
+  const unset = usual ? `the queue's ${quantityText(DELAY.delaySeconds, usual)}` : "none";
+  return html`
+    <${Awaits} data=${data ?? error} />
+    <input type="hidden" name="usualDelay" value=${usual} />
+    <input type="hidden" name="mayRepeat" value=${data?.contentDeduplication ?? ""} />
+    <div class="whole">${quantityFields({ delaySeconds: { ...DELAY.delaySeconds, unset } })}</div>`;
+}
+
+/**
  * Only SendMessage can delay a message, and it cannot reach a queue without a `queueId`.
  * @param {QueueRow} queue
  */
@@ -74,11 +90,14 @@ export function askToSend({ queueName, queueId }) {
   openDialog({
     title: `Send to ${nameText(queueName)}`,
     submit: "Send",
-    body: html`<${MessageInputs}>${queueId && html`<div class="whole">${quantityFields(DELAY)}</div>`}<//>`,
+    body: html`<${MessageInputs}>${queueId && html`<${DelayInput} queueName=${queueName} />`}<//>`,
     perform: async (form) => {
-      const action = form.edits.delaySeconds ? "SendMessage" : "PutMessage";
+      const isDelayed = form.edits.delaySeconds || form.values.usualDelay;
+      const action = isDelayed ? "SendMessage" : "PutMessage";
       const { msgId } = await form.call(action, { queueName, ...(await messageParameters(form)) });
-      return `Sent message ${msgId}.`;
+      return isDelayed && form.values.mayRepeat
+        ? `The queue has accepted message ${msgId}. If it had the same body in the last five minutes, that is the earlier message.`
+        : `Sent message ${msgId}.`;
     },
   });
 }

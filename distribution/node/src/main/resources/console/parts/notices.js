@@ -73,7 +73,7 @@ function useLeaderChange(status) {
   }, [status]);
   const text = Object.values(changes).join(" ");
   return [
-    text && `${text} Moves that were running ${isSharded(status) ? "there " : ""}have stopped.`,
+    text && `${text} Any move that was running ${isSharded(status) ? "there " : ""}has stopped.`,
     () => setChanges({}),
   ];
 }

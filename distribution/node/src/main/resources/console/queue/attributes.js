@@ -38,8 +38,19 @@ const RETRIES = {
 };
 const QUANTITIES = { ...LIMITS, ...RETRIES };
 
+const SWITCHES = {
+  trace: "Trace",
+  orderedGroups: "Ordered groups",
+  groupBatches: "Several messages of a group per receive",
+  timedDeduplication: "Deduplicate for five minutes",
+  contentDeduplication: "Deduplicate by body",
+  groupDeduplication: "Deduplicate within groups only",
+  lateDeletes: "Delete after the lease",
+  plainLeases: "Leases without back-off",
+};
+
 /** @type {Texts} */
-const LABELS = { deadLetterQueue: "Dead-letter queue", trace: "Trace", orderedGroups: "Ordered groups" };
+const LABELS = { deadLetterQueue: "Dead-letter queue", ...SWITCHES };
 
 /** The members of the parameter `deadLetterPolicy`, which replaces them all. */
 const POLICY = ["deadLetterQueue", "maxReceiveCount", "maxTimeToLive"];
@@ -53,7 +64,7 @@ function valuesOf(attributes) {
   const { maxReceiveCount, maxTimeToLive } = JSON.parse(attributes.deadLetterPolicy ?? "{}");
   /** @type {Record<string, unknown>} */
   const all = {
-    orderedGroups: 0,
+    ...Object.fromEntries(Object.keys(SWITCHES).map((name) => [name, 0])),
     ...attributes,
     maxReceiveCount,
     maxTimeToLive,
@@ -137,19 +148,21 @@ function AttributeForm({ queue }) {
   const { queueName } = queue;
   return answered(useQuery("GetQueueAttributes", { queueName }, { live: false }), (attributes) => {
     const values = valuesOf(attributes);
+    const tags = Object.entries(attributes.queueTags ?? {}).map(([key, value]) => `${key}=${value}`);
+    const tagged = tags.length > 0 && html`<p>Tags: ${tags.join(", ")}</p>`;
     if (!may(queue, "change")) {
-      return factsOf(Object.keys(values), values);
+      return [tagged, factsOf(Object.keys(values), values)];
     }
     /** @type {(after: Texts, edits: Texts) => unknown} */
     const submit = (after, edits) => preview(queueName, values, after, edits);
     return html`
+      ${tagged}
       <p class="muted">Enter a time or a size with its unit, such as 90m or 256 KB. Empty an input to unset it.</p>
       <${Form} submit="Preview…" onSubmit=${submit}>
         <${Revision} of=${attributes} />
         <div class="columns">
           ${quantityFields(LIMITS, values)}
-          <${Switch} label=${LABELS.trace} name="trace" initial=${values.trace} />
-          <${Switch} label=${LABELS.orderedGroups} name="orderedGroups" initial=${values.orderedGroups} />
+          ${Object.entries(SWITCHES).map(([name, label]) => html`<${Switch} label=${label} name=${name} initial=${values[name]} />`)}
         </div>
         <h3>Retry policy</h3>
         <div class="columns">

@@ -8,6 +8,7 @@ import { Tail } from "../message/tail.js";
 import { Trace } from "../message/trace.js";
 import { answered, Heading, NotFound, opener, tabsOf } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
+import { Revision } from "../parts/form.js";
 import { AddressSettings } from "../parts/settings.js";
 import { useQuery } from "../query.js";
 import { link } from "../route.js";
@@ -24,16 +25,26 @@ function Subscribers({ topic: { topicName, topicId } }) {
       empty="No client has subscribed with these protocols." />`;
 }
 
+/**
+ * Keeps a dialog from deleting another topic that has taken the name in the meantime.
+ * @param {{ topicName: string }} props
+ */
+function TopicRevision({ topicName }) {
+  return html`<${Revision} of=${useQuery("GetTopicAttributes", { topicName }, { live: false }).data ?? {}} />`;
+}
+
 /** @param {TopicRow} topic */
-function askToDelete({ topicName, subscriptions }) {
+function askToDelete({ topicName, topicId, subscriptions }) {
   const blocked = html`<p class="notice warn">Delete its ${count(subscriptions, "subscription")} first.</p>`;
   openDialog({
     title: `Delete ${nameText(topicName)}`,
     submit: subscriptions > 0 ? undefined : "Delete",
     danger: true,
-    body: html`<p>This permanently deletes the topic.</p>${subscriptions > 0 ? blocked : html`<p>It has no subscriptions.</p>`}`,
-    perform: async ({ call, go }) => {
-      await call("RemoveTopic", { topicName });
+    body: html`<p>This permanently deletes the topic.</p>${subscriptions > 0 && blocked}
+      ${topicId && html`<${TopicRevision} topicName=${topicName} />`}`,
+    isSnapshot: true,
+    perform: async ({ call, go, values }) => {
+      await call("RemoveTopic", { ...values, topicName });
       go(link("topics"));
       return `Deleted ${nameText(topicName)}.`;
     },

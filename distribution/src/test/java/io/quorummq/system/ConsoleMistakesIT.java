@@ -543,6 +543,24 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                 .isEqualTo("late");
     }
 
+    @Test
+    void queuesDefaultDelayIsShownAndAppliesToASend() {
+        call(
+                "CreateQueue",
+                "queueName",
+                "patient",
+                "defaultDelaySeconds",
+                "600",
+                "queueTags",
+                "{\"team\":\"billing\"}");
+
+        showQueue("patient").click("Attributes").awaitText("Default delay").awaitText("team=billing");
+        browser.click("Send…").fill("msgBody", "later").click("Send").awaitText("Sent message");
+
+        assertThat(call("GetQueueAttributes", "queueName", "patient").number("delayMsgNum"))
+                .isEqualTo(1);
+    }
+
     private static void replace(String id, String body) {
         call("MoveMessages", "queueName", "replaced", "targetQueue", "replaced", "msgId.1", id, "msgBody", body);
     }

@@ -39,17 +39,16 @@ KNOWN = {
     "duplicates": "An ID is remembered within its scope, even after a delete. Moto looks at the stored messages.",
     "old handle": "A delete with an old handle succeeds but need not delete. AWS's FIFO queues reject it.",
     "members": "Moto omits some digests, sequence numbers, trace headers of batches and a dead letter's source.",
-    "moves": "Moto has no move tasks. The reference requires a dead-letter queue as the source, and existing queues.",
+    "moves": "Moto has no move tasks. The reference requires existing queues. Our source can be any queue.",
     # We depart from SQS by design.
     "security": "We reject policies and encryption, because they would have no effect. SqsManagedSseEnabled is false.",
     "ended lease": "Only a message in flight has a visibility to change. The code is InvalidParameterValue.",
     "dead letters": "A message moves when its last lease ends, not at the next receive, and its receive count restarts.",
     "dead-letter queue": "It cannot be deleted while in use, or have a redrive policy of its own.",
+    "shorter delay": "A FIFO queue with delayed messages keeps its delay, because theirs cannot be changed.",
+    "sender": "Messages have no SenderId, because other protocols could forge it.",
     "late delete": "The latest handle deletes even after its timeout, as in moto. AWS rejects that in FIFO queues.",
 }
-# Our faults. A step avoids them, or ends its round if it shows one.
-PENDING = {"SenderId", "FifoQueue of a standard queue", "type of a dead-letter queue", "source of a move", "long name",
-           "long tag key", "type of traceparent", "order after a shorter delay"}
 
 type Json = dict[str, Any]
 
@@ -78,10 +77,6 @@ class Receipt(NamedTuple):
 
 
 class Difference(Exception):
-    pass
-
-
-class PendingFault(Exception):
     pass
 
 
@@ -146,7 +141,7 @@ def normalized(value: Any, name: str = "") -> Any:
         case _ if name in VARYING:
             return "*"
         case dict():
-            ignored = IGNORED | NOT_IN_MOTO | (PENDING & VARYING)
+            ignored = IGNORED | NOT_IN_MOTO | {"SenderId"}
             members = {key: normalized(member, key) for key, member in value.items() if key not in ignored}
             return {key: member for key, member in members.items() if member not in ({}, [])}
         case list():
@@ -213,9 +208,12 @@ class Round:
         settings, verdict = self.settings(name)
         if self.chance(0.05):
             settings = {"FifoQueue": str(".fifo" not in name).lower()}
-            verdict = (Verdict("limits", "InvalidAttributeValue") if ".fifo" in name
-                       else Verdict("FifoQueue of a standard queue", "InvalidAttributeName"))
-        self.compare("set_queue_attributes", verdict, QueueUrl=name, Attributes=settings or {"DelaySeconds": "0"})
+            verdict = Verdict("limits", "InvalidAttributeValue" if ".fifo" in name else "InvalidAttributeName")
+        settings = settings or {"DelaySeconds": "0"}
+        queue = self.queues[name]
+        if not verdict and queue.fifo_queue and int(settings.get("DelaySeconds", 900)) < queue.delay_seconds:
+            verdict = Verdict("shorter delay", VALUE) if any(message.delayed for message in queue._messages) else None
+        self.compare("set_queue_attributes", verdict, QueueUrl=name, Attributes=settings)
 
     def settings(self, name: str) -> Case:
         settings = self.some(**SETTINGS)
@@ -245,7 +243,7 @@ class Round:
         elif self.sources(name) or self.queues[target].dead_letter_queue:
             verdict = Verdict("dead-letter queue", VALUE)
         elif (".fifo" in target) != (".fifo" in name):
-            verdict = Verdict("type of a dead-letter queue", VALUE)
+            verdict = Verdict("limits", VALUE)
         elif any(message.approximate_receive_count >= int(count) for message in self.queues[name].messages):
             self.compare("purge_queue", QueueUrl=name)  # Any later receive would be free to move these.
         self.compare("set_queue_attributes", verdict, QueueUrl=name, Attributes={"RedrivePolicy": policy})
@@ -260,7 +258,7 @@ class Round:
         self.compare("get_queue_url", QueueName=self.random.choice([name, name.upper(), name + "x"]))
 
     def tag(self, name: str) -> None:
-        keys = self.sample(["team", "Team", "a b", "é", "k" * 128, "漢" * (1 if "long tag key" in PENDING else 128)], 3)
+        keys = self.sample(["team", "Team", "a b", "é", "k" * 128, "漢" * 128], 3)
         if self.chance(0.6):
             tags = {key: self.random.choice(["", "v", "v" * 256]) for key in keys}
             too_many = {f"k{i}": "" for i in range(51)}
@@ -299,14 +297,13 @@ class Round:
              Verdict("security", UNSUPPORTED)),
             ("remove_permission", {"QueueUrl": name, "Label": "l"}, Verdict("security", UNSUPPORTED)),
             ("send_message", {"QueueUrl": name, "MessageBody": "a", "MessageGroupId": "g", "MessageDeduplicationId": "d",
-                              "MessageAttributes": {"n" * 257: TEXT}}, Verdict("long name", VALUE)),
+                              "MessageAttributes": {"n" * 257: TEXT}}, Verdict("limits", VALUE)),
             ("list_message_move_tasks", source, Verdict("moves")),
             ("list_message_move_tasks", {"SourceArn": absent}, Verdict("moves", not_found)),
             ("cancel_message_move_task", {"TaskHandle": str(uuid.UUID(int=0))}, Verdict("moves", not_found)),
             ("start_message_move_task", {"SourceArn": absent}, Verdict("moves", not_found)),
             ("start_message_move_task", source | {"MaxNumberOfMessagesPerSecond": 501}, Verdict("moves", VALUE)),
-            ("start_message_move_task", source | {"DestinationArn": absent}, Verdict("moves", not_found))
-            if self.sources(name) else ("start_message_move_task", source, Verdict("source of a move", VALUE))])
+            ("start_message_move_task", source | {"DestinationArn": absent}, Verdict("moves", not_found))])
         self.compare(action, verdict, **request)
 
     # Messages
@@ -335,8 +332,6 @@ class Round:
             MessageAttributes=[{name: self.random.choice(VALUES) for name in self.sample(NAMES, 10)}],
             MessageSystemAttributes=[{"AWSTraceHeader": TRACE}],
             DelaySeconds=[0] if queue.fifo_queue else [0, 0, 900], MessageGroupId=["g"])
-        if "type of traceparent" in PENDING and "traceparent" in entry.get("MessageAttributes", {}):
-            entry["MessageAttributes"]["traceparent"] = TEXT
         flaws = BAD_MESSAGES + invalid(VALUE, MessageDeduplicationId=["d"])
         if queue.fifo_queue:
             entry["MessageGroupId"] = self.random.choice(["g", "G", "!~" * 64])
@@ -390,8 +385,6 @@ class Round:
         rest, first = list(queue._messages), []
         for chosen in [message for id_ in ids for message in queue._messages if message.id == id_]:
             first.append(next(m for m in rest if m.group_id == chosen.group_id) if queue.fifo_queue else chosen)
-            if first[-1] is not chosen and first[-1].delayed:
-                self.check(chosen.body, first[-1].body + " (delayed)", "order after a shorter delay")
             rest.remove(first[-1])
         queue._messages = first + rest
         queue._pending_messages = {message for message in queue._messages if not message.visible}
@@ -497,7 +490,7 @@ class Round:
     def check(self, ours: Any, expected: Any, rule: str = "moto") -> None:
         self.seen[rule] += 1
         if ours != expected:
-            raise PendingFault if rule in PENDING else Difference(
+            raise Difference(
                 f"ours:     {ours}\nexpected: {expected}\nby:       {KNOWN.get(rule, rule)}")
 
     def chance(self, probability: float) -> bool:
@@ -529,8 +522,6 @@ def main(endpoint: str, seed: str, steps: int) -> None:
                 for _ in range(min(ROUND_STEPS, steps - done)):
                     done += 1
                     current.step()
-            except PendingFault:
-                continue
             except Difference as difference:
                 sys.exit("\n".join([*current.log, f"Difference with seed {seed} in step {done}:", str(difference)]))
     print(f"Seed {seed}: {steps} steps without an unknown difference. Checked: {dict(seen.most_common())}")

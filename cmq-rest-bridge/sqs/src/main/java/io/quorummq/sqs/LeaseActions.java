@@ -24,9 +24,9 @@ final class LeaseActions {
 
     private LeaseActions() {}
 
-    /** A receipt handle. It also names the message, so that a repeated delete can be told from one that comes too late. */
-    record Receipt(ReceiptHandle handle, long storedId) {
-        private static final Pattern FORM = Pattern.compile("[0-7][0-9a-f]{31}");
+    /** A receipt handle. It also names the delivery, so that a repeated delete can be told from one that comes too late. */
+    record Receipt(ReceiptHandle handle, long storedId, int receiveCount) {
+        private static final Pattern FORM = Pattern.compile("[0-7][0-9a-f]{39}");
 
         static Receipt of(SqsInput input) {
             var text = input.required(HANDLE);
@@ -35,11 +35,14 @@ final class LeaseActions {
             }
             return new Receipt(
                     new ReceiptHandle(HexFormat.fromHexDigitsToLong(text, 0, 16)),
-                    HexFormat.fromHexDigitsToLong(text, 16, 32));
+                    HexFormat.fromHexDigitsToLong(text, 16, 32),
+                    HexFormat.fromHexDigits(text, 32, 40));
         }
 
         String text() {
-            return HexFormat.of().toHexDigits(handle.value()) + HexFormat.of().toHexDigits(storedId);
+            return HexFormat.of().toHexDigits(handle.value())
+                    + HexFormat.of().toHexDigits(storedId)
+                    + HexFormat.of().toHexDigits(receiveCount);
         }
     }
 
@@ -64,9 +67,10 @@ final class LeaseActions {
                 });
     }
 
-    /** SQS's standard queues confirm an outdated handle without deleting anything. Other queues confirm only a message that is gone. */
+    /** Fails if the message is still in the queue. Only a standard queue confirms a handle that a later receive has replaced, as SQS does. */
     private static Map<String, Object> deleted(CmqQueue queue, Receipt receipt, List<ReceiptHandle> invalid) {
-        if (invalid.contains(receipt.handle()) && !isStandard(queue.queue()) && queue.hasReceived(receipt.storedId())) {
+        var receives = invalid.contains(receipt.handle()) ? queue.receiveCount(receipt.storedId()) : 0;
+        if (receives > 0 && !(receives > receipt.receiveCount() && isStandard(queue.queue()))) {
             throw SqsError.INVALID_PARAMETER_VALUE.explained(
                     "The receipt handle has expired, and the message stays in the queue");
         }

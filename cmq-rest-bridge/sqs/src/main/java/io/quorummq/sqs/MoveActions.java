@@ -47,7 +47,7 @@ final class MoveActions {
                 Long.MAX_VALUE,
                 rate);
         if (movesOf(call).anyMatch(move -> move.state() == MessageMove.State.RUNNING)) {
-            throw SqsError.UNSUPPORTED_OPERATION.explained(
+            throw SqsError.INVALID_PARAMETER_VALUE.explained(
                     "The queue " + call.queueName() + " already has a running task; wait for it, or cancel it");
         }
         return SqsCall.reply(Map.of(

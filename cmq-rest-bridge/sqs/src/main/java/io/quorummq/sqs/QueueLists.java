@@ -20,6 +20,7 @@ final class QueueLists {
     private static final int PAGE_MAX = 1000;
     private static final String MAX = "MaxResults";
     private static final String NAMES = "queueList";
+    private static final String SOURCES = "queueUrls";
     private static final String TOTAL = "totalCount";
 
     private QueueLists() {}
@@ -65,7 +66,7 @@ final class QueueLists {
     static CompletionStage<Reply> deadLetterSources(SqsCall call) {
         var query = new Page.Query("", 0, 1, Optional.of(after(call)), Optional.of(window(call)));
         var sources = call.queues().deadLetterSources(call.queueName(), query).map(QueueReference::referrer);
-        return CompletableFuture.completedStage(page(call, "queueUrls", sources));
+        return CompletableFuture.completedStage(page(call, SOURCES, sources));
     }
 
     private static Page.Window window(SqsCall call) {
@@ -84,7 +85,7 @@ final class QueueLists {
     /** SQS leaves out an empty list of queues, but not one of sources, and has a token only for a request with a page size. */
     private static Reply page(SqsCall call, String member, Page<String> page) {
         var members = new LinkedHashMap<String, Object>();
-        if (!page.items().isEmpty() || member.equals("queueUrls")) {
+        if (!page.items().isEmpty() || member.equals(SOURCES)) {
             members.put(member, page.items().stream().map(call.names()::url).toList());
         }
         if (page.total() > page.items().size()

@@ -139,8 +139,12 @@ final class QueueSettings {
 
     private void set(String name, String value) {
         switch (name) {
-            case FIFO ->
-                require(isTrue(name, value) == isFifo, name, value, isFifo + ", because a queue keeps its type");
+            case FIFO -> {
+                if (isTrue(name, value)) {
+                    requireFifo(name);
+                }
+                require(isTrue(name, value) || !isFifo, name, value, "true, because a queue keeps its type");
+            }
             case CONTENT -> {
                 if (isFifo || isTrue(name, value)) {
                     setOfFifo(name, QueueAttribute.CONTENT_DEDUPLICATION, isTrue(name, value));
@@ -208,6 +212,12 @@ final class QueueSettings {
                 text,
                 "the members deadLetterTargetArn and maxReceiveCount");
         var target = SqsNames.nameInArn("deadLetterTargetArn", String.valueOf(policy.get("deadLetterTargetArn")));
+        if (target.endsWith(FIFO_SUFFIX) != isFifo) {
+            throw SqsError.INVALID_PARAMETER_VALUE.because(
+                    "deadLetterTargetArn",
+                    target,
+                    isFifo ? "a FIFO queue, like the source" : "a standard queue, like the source");
+        }
         return DeadLetterPolicy.byReceiveCount(
                 new QueueName(tenant, target),
                 number("maxReceiveCount", String.valueOf(policy.get("maxReceiveCount")), 1, 1000));

@@ -59,7 +59,9 @@ final class ReceiveAction {
         var message = SqsMessage.of(delivery);
         var members = new LinkedHashMap<String, Object>();
         members.put("MessageId", message.id(delivery.originId()));
-        members.put("ReceiptHandle", new LeaseActions.Receipt(delivery.handle(), delivery.storedId()).text());
+        members.put(
+                "ReceiptHandle",
+                new LeaseActions.Receipt(delivery.handle(), delivery.storedId(), delivery.receiveCount()).text());
         members.put("MD5OfBody", message.digest());
         members.put("Body", message.body());
         if (!system.isEmpty()) {

@@ -58,6 +58,8 @@ enum SqsError {
             "MaximumMessageSize",
             "delaySeconds",
             "DelaySeconds",
+            "defaultDelaySeconds",
+            "DelaySeconds",
             QueueTags.PARAMETER,
             "Tags");
 

@@ -45,6 +45,9 @@ record SqsMessage(
     static final String GROUP = "MessageGroupId";
     static final String DEDUPLICATION = "MessageDeduplicationId";
 
+    /** Limits the attributes that neither plugins nor rate limits see. */
+    private static final int HIDDEN_BYTES_MAX = 4096;
+
     // The attributes of Amazon's JMS library.
     private static final String BODY_TYPE = "JMS_SQSMessageType";
     private static final String CORRELATION = "JMS_SQSCorrelationID";
@@ -70,11 +73,20 @@ record SqsMessage(
      * @param isOrdered whether its group is a message group. In other queues, SQS delivers the messages of a group in parallel.
      */
     NewMessage toStored(Duration delay, boolean isOrdered) {
+        var hidden = new HashMap<>(attributes);
+        hidden.entrySet().removeIf(entry -> !isHidden(entry.getKey(), entry.getValue()));
+        var hiddenBytes = MessageAttribute.sizeOf(hidden);
+        if (hiddenBytes > HIDDEN_BYTES_MAX) {
+            throw SqsError.INVALID_PARAMETER_VALUE.because(
+                    "bytes of " + hidden.keySet(),
+                    hiddenBytes,
+                    "up to " + HIDDEN_BYTES_MAX + " for attributes with reserved names");
+        }
         var metadata = MessageMetadata.builder();
         var notes = new TreeMap<String, List<String>>();
         attributes.forEach((name, attribute) -> {
             var property = attribute.toProperty();
-            if (ReservedProperties.contains(name)) {
+            if (isHidden(name, attribute)) {
                 notes.put(name, List.of(attribute.type(), attribute.value()));
                 return;
             }
@@ -102,6 +114,13 @@ record SqsMessage(
         }
         return new NewMessage(
                 body, isBytes, delay, metadata.annotation(Json.text(annotation)).build());
+    }
+
+    /** Returns whether the attribute must not become a property. The trace context is always a string. */
+    private static boolean isHidden(String name, MessageAttribute attribute) {
+        var isTraceContext = name.equals(MessageMetadata.TRACEPARENT) || name.equals(MessageMetadata.TRACESTATE);
+        return ReservedProperties.contains(name)
+                || (isTraceContext && !attribute.type().equals("String"));
     }
 
     private static boolean isCanonicalBase64(String text) {
@@ -141,7 +160,7 @@ record SqsMessage(
                             SqsInput.parse(text.getBytes(StandardCharsets.UTF_8)), properties, message.isBase64()))
                     .orElse(plain);
         } catch (CmqException | IllegalArgumentException | NoSuchElementException notOurs) {
-            return plain; // A core client can set any property.
+            return plain; // An AMQP client can set any annotation.
         }
     }
 
@@ -154,7 +173,7 @@ record SqsMessage(
             var noted = new MessageAttribute(
                     note.getFirst(), note.size() == 1 && property != null ? property.text() : note.getLast());
             // A plugin or an operator may have changed or removed the property.
-            if (ReservedProperties.contains(name) || noted.toProperty().equals(property)) {
+            if (isHidden(name, noted) || noted.toProperty().equals(property)) {
                 var _ = noted.bytes();
                 restored.put(name, noted);
             }

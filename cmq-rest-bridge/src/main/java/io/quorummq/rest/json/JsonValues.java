@@ -23,7 +23,7 @@ public final class JsonValues {
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(16)
-                    .maxNameLength(256)
+                    .maxNameLength(1024)
                     .maxTokenCount(100_000)
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())

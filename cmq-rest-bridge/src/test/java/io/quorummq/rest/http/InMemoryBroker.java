@@ -340,6 +340,14 @@ final class InMemoryBroker implements Broker {
     }
 
     @Override
+    public synchronized int receiveCount(QueueRecord queue, long storedId) {
+        return stored(queue).messages.stream()
+                .filter(message -> message.id.value() == storedId)
+                .mapToInt(message -> message.count)
+                .sum();
+    }
+
+    @Override
     public LeaseControl leases(QueueRecord queue) {
         return new LeaseControl() {
             @Override

@@ -213,14 +213,14 @@ final class SqsMessagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"body, 1048560", "String, 1048300", "Binary, 1048300", "JMSreserved, 1048300"})
+    @CsvSource({"body, 1048560", "String, 1048300", "Binary, 1048300"})
     void anyPartMayTakeTheWholeMessageSize(String part, int bytes) {
         var url = user.create("large-" + part + ".fifo", "ContentBasedDeduplication", "true");
         var text = "\"".repeat(bytes);
         var body = part.equals("body") ? text : "x";
         var attributes = switch (part) {
             case "body" -> Map.of("n", attribute("Number", "1.5"));
-            case "JMSreserved" -> Map.of(part, attribute("String", text));
+
             default -> Map.of("n".repeat(256), attribute(part, text));
         };
 
@@ -234,6 +234,18 @@ final class SqsMessagesTest {
         assertThat(message.body().equals(body) && message.messageAttributes().equals(attributes))
                 .isTrue();
         assertFails("InvalidParameterValue", "at most 1048576", () -> user.send(url, "x".repeat(1_048_577), "g", "1"));
+        assertFails(
+                "InvalidParameterValue",
+                "reserved names",
+                () -> sqs.sendMessage(request -> request.queueUrl(url)
+                        .messageBody("x")
+                        .messageGroupId("g")
+                        .messageAttributes(Map.of("JMSx", attribute("String", text)))));
+        var lines = broker.cmq()
+                .call("ExportMessages", Map.of("queueName", "large-" + part + ".fifo", "state", "all"))
+                .join()
+                .text("lines");
+        assertThat(lines.lines().map(String::length)).isNotEmpty().allMatch(length -> length < 780_000);
     }
 
     @Test
@@ -288,6 +300,17 @@ final class SqsMessagesTest {
         user.delete(url, latest);
         broker.restart();
         assertThat(user.poll(url)).isEmpty();
+    }
+
+    @Test
+    void lateDeleteIsNotConfirmedIfARestartHasForgottenItsHandle() {
+        var url = user.create("forgotten");
+        user.send(url, "released");
+        var released = user.next(url);
+        user.setVisibility(url, released, 0);
+        broker.restart();
+
+        assertFails("InvalidParameterValue", "stays in the queue", () -> user.delete(url, released));
     }
 
     @Test
@@ -415,6 +438,9 @@ final class SqsMessagesTest {
         var url = user.create("strict.fifo");
 
         assertFails("MissingParameter", "MessageGroupId", () -> user.send(url, "x"));
+        user.set(url, "DelaySeconds", "900");
+        user.send(url, "first", "g", "first");
+        assertFails("InvalidParameterValue", "overtake", () -> user.set(url, "DelaySeconds", "0"));
         assertFails(
                 "InvalidParameterValue",
                 "ContentBasedDeduplication",

@@ -169,7 +169,7 @@ final class SqsQueuesTest {
                         .maxNumberOfMessagesPerSecond(1))
                 .taskHandle();
         assertFails(
-                "UnsupportedOperation",
+                "InvalidParameterValue",
                 "running task",
                 () -> sqs.startMessageMoveTask(request -> request.sourceArn(arn)));
         sqs.cancelMessageMoveTask(request -> request.taskHandle(task));

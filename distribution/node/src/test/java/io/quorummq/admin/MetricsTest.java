@@ -282,5 +282,10 @@ final class MetricsTest {
         public CompletionStage<List<ReceiptHandle>> deleteLeased(QueueRecord queue, List<ReceiptHandle> handles) {
             throw new UnsupportedOperationException();
         }
+
+        @Override
+        public int receiveCount(QueueRecord queue, long storedId) {
+            throw new UnsupportedOperationException();
+        }
     }
 }

@@ -42,7 +42,7 @@ public record MemoryBudget(long heapBytes, long nodeHeapBytes) {
         /** The IDs used for duplicate detection. */
         DUPLICATE_IDS(4),
         /** The deduplication IDs of the last five minutes, for the queues that remember them by time. */
-        TIMED_IDS(10),
+        TIMED_IDS(11),
 
         /** Messages of other shards' queues on their way to consumers, and replies on their way to other shards. */
         MESSAGES_IN_TRANSIT(4),

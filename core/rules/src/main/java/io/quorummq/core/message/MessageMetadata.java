@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param producerMessageId the JMS or AMQP message id; only in a stored message
  * @param publication only in a stored message
  * @param omittedCount how many fields and properties of a stored message were left out because of their size
- * @param annotation what the SQS API notes about its message, hidden from all other interfaces
+ * @param annotation what the SQS API notes about its message
  */
 public record MessageMetadata(
         Optional<String> correlationId,

@@ -265,10 +265,8 @@ public interface Broker {
         throw CmqError.PARAMETERS_ERROR.because("queueName", queue.name(), "a queue without timedDeduplication");
     }
 
-    /** Returns whether the queue still holds the message with this {@link Delivery#storedId}. */
-    default boolean hasReceived(QueueRecord queue, long storedId) {
-        return false;
-    }
+    /** Returns how often the message with this {@link Delivery#storedId} was received, or 0 if it has left the queue. */
+    int receiveCount(QueueRecord queue, long storedId);
 
     /**
      * Leases up to {@code max} visible messages for the given visibility timeout, waiting up to {@code wait} for the

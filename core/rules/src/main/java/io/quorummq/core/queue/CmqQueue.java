@@ -154,6 +154,16 @@ public final class CmqQueue {
                         "1 until its " + undecided + " half messages are decided");
             }
         }
+        var delay = QueueAttribute.DEFAULT_DELAY;
+        if (QueueAttribute.ORDERED_GROUPS.isOn(after)
+                && delay.of(after) < delay.of(now.attributes())
+                && broker.counts(now).delayed() > 0) {
+            throw CmqError.PARAMETERS_ERROR.because(
+                    delay.parameter(),
+                    delay.of(after),
+                    "at least " + delay.of(now.attributes())
+                            + " while messages are delayed, because new ones would overtake them in their groups");
+        }
         return changes.changeDeadLetterPolicy() ? queues.withTarget(broker, now.name(), after) : after;
     }
 
@@ -334,10 +344,10 @@ public final class CmqQueue {
         });
     }
 
-    /** Returns whether the queue still holds the message of a {@link Delivery#storedId}. */
-    public boolean hasReceived(long storedId) {
+    /** Works like {@link Broker#receiveCount}. */
+    public int receiveCount(long storedId) {
         queues.require(broker, Permission.RECEIVE, queue.name());
-        return broker.hasReceived(queue, storedId);
+        return broker.receiveCount(queue, storedId);
     }
 
     /** Returns the wait time for a receive that does not specify one. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.client.impl.ClientConsumerImpl;
 import org.apache.activemq.artemis.core.persistence.CoreMessageObjectPools;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * first.
  */
 final class CoreDeliveryConverter implements DeliveryConverter {
+    private static final SimpleString SQS_ANNOTATION =
+            SimpleString.of(AMQPMessageSupport.JMS_AMQP_MESSAGE_ANNOTATION_PREFIX + InternalProperties.SQS_ANNOTATION);
+
     private static final Symbol OCTET_STREAM = Symbol.valueOf("application/octet-stream");
 
     /** The annotations that Artemis casts to numbers without checking. */
@@ -131,7 +135,7 @@ final class CoreDeliveryConverter implements DeliveryConverter {
         // STOMP and OpenWire consumers would otherwise see this property.
         converted.removeProperty(InternalProperties.ENQUEUED);
         converted.removeProperty(InternalProperties.TOPIC);
-        converted.removeProperty(InternalProperties.ANNOTATION);
+        converted.removeProperty(SQS_ANNOTATION);
         if (head != null && head.getMessageId() != null) {
             ids.assignSubstituteId(head.getMessageId(), head.getReplyTo() != null, converted);
         }

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.message.convert;
 
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.reader.MessageUtil;
+import org.apache.qpid.proton.amqp.Symbol;
 
 /** The properties that the broker adds to stored messages for its own use. */
 public final class InternalProperties {
@@ -15,8 +16,8 @@ public final class InternalProperties {
     /** The property in which a published message may record the address of its topic. */
     public static final SimpleString TOPIC = SimpleString.of(PREFIX + "TOPIC");
 
-    /** The property that holds the annotation of an SQS message. */
-    public static final SimpleString ANNOTATION = SimpleString.of(PREFIX + "ANNOTATION");
+    /** The AMQP message annotation of the SQS API. Unlike a property of the broker, it counts toward the message's memory. */
+    public static final Symbol SQS_ANNOTATION = Symbol.valueOf("x-opt-quorummq-sqs");
 
     private InternalProperties() {}
 }

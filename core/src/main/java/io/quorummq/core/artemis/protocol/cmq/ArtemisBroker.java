@@ -79,6 +79,7 @@ import io.quorummq.core.tenant.TrafficClass;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.topic.TopicBroker;
 import io.quorummq.core.trace.Traces;
+import io.quorummq.core.visibility.Lease;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -555,8 +556,12 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
-    public boolean hasReceived(QueueRecord queue, long storedId) {
-        return gate(queue.name()).table().lease(storedId).isPresent();
+    public int receiveCount(QueueRecord queue, long storedId) {
+        return gate(queue.name())
+                .table()
+                .lease(storedId)
+                .map(Lease::receiveCount)
+                .orElse(0);
     }
 
     private void requireStorable(QueueName name, QueueAttributes attributes) {

@@ -95,7 +95,7 @@ final class CmqSender {
             GateQueue queue, QueueRecord rules, List<NewMessage> messages, List<String> keys) {
         policy.check(SendPath.UNLIMITED, ApiSend.request(queue, rules, messages));
         var all = newIds(messages.size());
-        return recent.send(queue.getID(), keys, all, (indexes, addition) -> {
+        return recent.send(rules.name().tenant(), queue.getID(), keys, all, (indexes, addition) -> {
             var fresh = indexes.stream().map(messages::get).toList();
             var ids = indexes.stream().map(all::get).toList();
             policy.check(SendPath.CMQ_SEND, ApiSend.request(queue, rules, fresh));

@@ -10,6 +10,7 @@ import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.DigestRing;
 import io.quorummq.core.message.DigestRing.Digest;
 import io.quorummq.core.message.MessageId;
+import io.quorummq.core.tenant.TenantName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Remembers the keys of sent messages for {@link DeduplicationId#WINDOW}. The keys of a send are one journal record in
- * the transaction of its messages: the cluster time, and then a digest and a message ID for each key. A digest covers
+ * the transaction of its messages: the cluster time, the hash of the tenant's name, and then a digest and a message ID for each key. A digest covers
  * the queue's ID, so the records of a deleted queue, or of the other side of a split, match nothing and simply expire.
  */
 public final class TimedDeduplication implements EnginePart {
@@ -58,10 +59,11 @@ public final class TimedDeduplication implements EnginePart {
 
     private final Deque<StoredKeys> records = new ArrayDeque<>();
     private final Map<Digest, CompletableFuture<?>> pending = new HashMap<>();
+    private final Map<Integer, Long> bytesByTenant = new HashMap<>();
     private List<Long> expiredRecords = new ArrayList<>();
     private @Nullable ScheduledFuture<?> cleanup;
 
-    private record StoredKeys(long recordId, long millis, int count) {}
+    private record StoredKeys(long recordId, long millis, int tenant, int count) {}
 
     /** Stores the messages of a send that are no duplicates. */
     public interface Store {
@@ -89,23 +91,25 @@ public final class TimedDeduplication implements EnginePart {
      *
      * @param ids the IDs under which the messages would be stored
      */
-    public CompletableFuture<List<MessageId>> send(long queueId, List<String> keys, List<MessageId> ids, Store store) {
+    public CompletableFuture<List<MessageId>> send(
+            TenantName tenant, long queueId, List<String> keys, List<MessageId> ids, Store store) {
         var queue = ByteBuffer.allocate(Long.BYTES).putLong(queueId).array();
         var digests = keys.stream()
                 .map(key -> digestIn(ByteBuffer.wrap(Digests.sha256(queue, key.getBytes(StandardCharsets.UTF_8)))))
                 .toList();
-        return attempt(digests, ids, store);
+        return attempt(tenant.value().hashCode(), digests, ids, store);
     }
 
-    private CompletableFuture<List<MessageId>> attempt(List<Digest> digests, List<MessageId> ids, Store store) {
+    private CompletableFuture<List<MessageId>> attempt(
+            int tenant, List<Digest> digests, List<MessageId> ids, Store store) {
         var now = clock.millis();
         var fresh = new LinkedHashMap<Digest, MessageId>();
         var results = new ArrayList<MessageId>();
         var ended = new CompletableFuture<Boolean>();
-        var earlier = claim(digests, ids, fresh, results, ended);
+        var earlier = claim(tenant, digests, ids, fresh, results, ended);
         if (earlier != null) {
             // If that send fails, its messages must not be overtaken by the others of this one.
-            return earlier.thenCompose(_ -> attempt(digests, ids, store));
+            return earlier.thenCompose(_ -> attempt(tenant, digests, ids, store));
         }
         if (fresh.isEmpty()) {
             return CompletableFuture.completedFuture(results);
@@ -114,7 +118,9 @@ public final class TimedDeduplication implements EnginePart {
                 .filter(i -> results.get(i).equals(ids.get(i)))
                 .boxed()
                 .toList();
-        var bytes = ByteBuffer.allocate(Long.BYTES + fresh.size() * KEY_BYTES).putLong(now);
+        var bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + fresh.size() * KEY_BYTES)
+                .putLong(now)
+                .putInt(tenant);
         fresh.forEach((digest, id) ->
                 bytes.putLong(digest.high()).putInt(digest.low()).putLong(id.value()));
         return CompletableFuture.completedFuture(server.getStorageManager())
@@ -132,6 +138,7 @@ public final class TimedDeduplication implements EnginePart {
 
     /** Fills {@code fresh} and {@code results} and claims the fresh keys, or returns a send that has claimed one of the keys. */
     private synchronized @Nullable CompletableFuture<?> claim(
+            int tenant,
             List<Digest> digests,
             List<MessageId> ids,
             Map<Digest, MessageId> fresh,
@@ -147,15 +154,26 @@ public final class TimedDeduplication implements EnginePart {
             var known = ring.find(digest);
             results.add(known.isPresent() ? new MessageId(known.getAsLong()) : fresh.computeIfAbsent(digest, _ -> own));
         }
-        var keys = (long) ring.size() + pending.size() + fresh.size();
-        if (!fresh.isEmpty() && keys * DigestRing.ENTRY_BYTES + (records.size() + 1L) * RECORD_BYTES > bytesMax) {
-            throw CmqError.THROTTLED.because(
-                    "deduplication IDs of the last " + DeduplicationId.WINDOW.toMinutes() + " minutes",
-                    keys,
-                    "as many as fit into " + bytesMax + " bytes; send fewer or larger batches, or increase the heap");
+        if (!fresh.isEmpty()) {
+            requireRoom(tenant, fresh.size());
         }
         fresh.keySet().forEach(digest -> pending.put(digest, ended));
         return null;
+    }
+
+    /** The last tenth of the memory is for the tenants that use little of it, so that a busy one cannot stop them. */
+    private void requireRoom(int tenant, int keys) {
+        var isBusy = bytesByTenant.getOrDefault(tenant, 0L) > bytesMax / 50;
+        if (bytesOf(ring.size() + pending.size() + keys, records.size() + 1)
+                > (isBusy ? bytesMax / 10 * 9 : bytesMax)) {
+            throw CmqError.THROTTLED.explained(
+                    "the deduplication IDs of the last " + DeduplicationId.WINDOW.toMinutes() + " minutes fill their "
+                            + bytesMax + " bytes; send fewer messages or larger batches, or increase the heap");
+        }
+    }
+
+    private static long bytesOf(long keys, long records) {
+        return keys * DigestRing.ENTRY_BYTES + records * RECORD_BYTES;
     }
 
     private void write(Transaction tx, long recordId, byte[] record) throws Exception {
@@ -168,7 +186,9 @@ public final class TimedDeduplication implements EnginePart {
 
     private synchronized void remember(long recordId, byte[] record) {
         var in = ByteBuffer.wrap(record);
-        records.add(new StoredKeys(recordId, in.getLong(), in.remaining() / KEY_BYTES));
+        var stored = new StoredKeys(recordId, in.getLong(), in.getInt(), in.remaining() / KEY_BYTES);
+        records.add(stored);
+        bytesByTenant.merge(stored.tenant(), bytesOf(stored.count(), 1), Long::sum);
         while (in.remaining() >= KEY_BYTES) {
             ring.add(digestIn(in), in.getLong());
         }
@@ -183,6 +203,10 @@ public final class TimedDeduplication implements EnginePart {
         while (!records.isEmpty() && records.getFirst().millis() < limit) {
             var oldest = records.removeFirst();
             ring.removeOldest(oldest.count());
+            bytesByTenant.merge(
+                    oldest.tenant(),
+                    -bytesOf(oldest.count(), 1),
+                    (bytes, change) -> bytes + change == 0 ? null : bytes + change);
             expiredRecords.add(oldest.recordId());
         }
     }

@@ -9,7 +9,6 @@ import io.quorummq.core.message.ReplyTo;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.core.topic.PublishedMessage;
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Date;
@@ -83,6 +82,7 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
         if (!metadata.isEmpty()) {
             setFields(metadata, header, head, now);
             metadata.replyTo().ifPresent(replyTo -> setReplyTo(replyTo, head, annotations));
+            metadata.annotation().ifPresent(text -> annotations.put(InternalProperties.SQS_ANNOTATION, text));
             properties = properties(metadata, labels);
         }
         var encoded = AMQPStandardMessage.createMessage(
@@ -104,9 +104,6 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
         if (!message.sender().isEmpty()) {
             MessageIds.noteSender(encoded, message.sender());
         }
-        metadata.annotation()
-                .ifPresent(text -> encoded.putExtraBytesProperty(
-                        InternalProperties.ANNOTATION, text.getBytes(StandardCharsets.UTF_8)));
         return encoded.setAddress(address);
     }
 

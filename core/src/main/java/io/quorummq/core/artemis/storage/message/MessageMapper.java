@@ -163,6 +163,6 @@ public final class MessageMapper {
                 Instant.ofEpochMilli(lease.visibleAt()),
                 lease.receiveCount(),
                 deadLetter(message),
-                MessageMetadataReader.read(message));
+                MessageMetadataReader.readForDelivery(message));
     }
 }

@@ -12,7 +12,6 @@ import io.quorummq.core.message.PropertyValue;
 import io.quorummq.core.message.Publication;
 import io.quorummq.core.message.ReplyTo;
 import io.quorummq.core.message.ReservedProperties;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +60,7 @@ public final class MessageMetadataReader {
     private final MessageMetadata.Builder metadata = MessageMetadata.builder();
     private int bytesLeft = BYTES_MAX;
     private int omittedCount;
+    private boolean isForDelivery;
     private @Nullable Object tags;
     private @Nullable Object routingKey;
 
@@ -71,31 +71,32 @@ public final class MessageMetadataReader {
      * addresses include the prefix of their tenant.
      */
     public static MessageMetadata read(Message message) {
-        return read(message, true);
+        return new MessageMetadataReader().read(message, true);
+    }
+
+    /** Works like {@link #read} for a consumer, which gets the annotation and all attributes of an SQS message. */
+    static MessageMetadata readForDelivery(Message message) {
+        var reader = new MessageMetadataReader();
+        reader.isForDelivery = true;
+        return reader.read(message, true);
     }
 
     /** Works like {@link #read}, but leaves out the {@link Publication}. */
     public static MessageMetadata readFields(Message message) {
-        return read(message, false);
+        return new MessageMetadataReader().read(message, false);
     }
 
-    private static MessageMetadata read(Message message, boolean includesPublication) {
-        var reader = new MessageMetadataReader();
+    private MessageMetadata read(Message message, boolean includesPublication) {
         try {
-            var fields = reader.readAll(message);
-            return includesPublication ? reader.withPublication(fields, message) : fields;
+            var fields = readAll(message);
+            return includesPublication ? withPublication(fields, message) : fields;
         } catch (RuntimeException e) {
             LOG.debug("The metadata of message {} cannot be decoded completely", message.getMessageID(), e);
-            return reader.metadata.omittedCount(reader.omittedCount + 1).build();
+            return metadata.omittedCount(omittedCount + 1).build();
         }
     }
 
     private MessageMetadata readAll(Message message) {
-        var annotation = MessageIds.bytes(message, InternalProperties.ANNOTATION);
-        if (annotation.length > 0) {
-            metadata.annotation(new String(annotation, StandardCharsets.UTF_8));
-            bytesLeft += Limits.DEFAULT.messageBytes(); // The attributes of an SQS message may take its whole size.
-        }
         if (message.getExpiration() > 0) {
             metadata.expiration(Instant.ofEpochMilli(message.getExpiration()));
         }
@@ -130,6 +131,12 @@ public final class MessageMetadataReader {
     }
 
     private void readAmqp(AMQPMessage message) {
+        if (isForDelivery
+                && AMQPMessageBrokerAccessor.getMessageAnnotationProperty(message, InternalProperties.SQS_ANNOTATION)
+                        instanceof String annotation) {
+            bytesLeft += Limits.DEFAULT.messageBytes();
+            metadata.annotation(text(annotation));
+        }
         var head = AMQPMessageBrokerAccessor.getCurrentProperties(message);
         if (head != null) {
             var kind = AMQPMessageBrokerAccessor.getMessageAnnotationProperty(

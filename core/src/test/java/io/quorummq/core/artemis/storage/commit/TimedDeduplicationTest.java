@@ -12,6 +12,7 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueTags;
+import io.quorummq.core.tenant.TenantName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,9 +33,10 @@ final class TimedDeduplicationTest {
     void fullMemoryThrottlesNewKeysButForgetsNone(@TempDir Path home) {
         var now = new AtomicReference<>(Instant.now());
         try (var engine = TestEngine.inMemory(home)) {
-            // There is room for five requests with one key each.
-            var recent = new TimedDeduplication(engine.server(), new MemoryBudget(9000), now::get);
+            // A busy tenant has room for five requests with one key each.
+            var recent = new TimedDeduplication(engine.server(), new MemoryBudget(10_000), now::get);
             IntFunction<Long> send = number -> recent.send(
+                            new TenantName(number == 7 ? "quiet" : "busy"),
                             1,
                             List.of("key " + number % 100),
                             List.of(new MessageId(number)),
@@ -42,12 +44,13 @@ final class TimedDeduplicationTest {
                     .join()
                     .getFirst()
                     .value();
-            IntStream.range(0, 5).forEach(send::apply);
+            assertThat(IntStream.range(0, 5).mapToObj(send)).containsExactly(0L, 1L, 2L, 3L, 4L);
 
             assertThatThrownBy(() -> send.apply(5))
                     .hasMessageContaining("throttling")
-                    .hasMessageContaining("900 bytes");
+                    .hasMessageContaining("1100 bytes");
             assertThat(send.apply(100)).isZero();
+            assertThat(send.apply(7)).isEqualTo(7);
 
             now.set(now.get().plusSeconds(301));
             assertThat(send.apply(100)).isEqualTo(100);
@@ -69,7 +72,7 @@ final class TimedDeduplicationTest {
             assertThat(send.apply("first")).isEqualTo(first);
             assertThat(engine.take("orders", 1)).containsExactly("first");
 
-            send.apply("second");
+            assertThat(send.apply("second")).isNotEqualTo(first);
             assertThat(engine.take("orders", 1)).containsExactly("second");
         }
     }

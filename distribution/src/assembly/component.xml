@@ -34,9 +34,9 @@
         <include>SECURITY.md</include>
       </includes>
       <excludes>
-        <exclude>docs/examples/*/target/**</exclude>
-        <exclude>docs/examples/*/node_modules/**</exclude>
-        <exclude>docs/examples/*/package-lock.json</exclude>
+        <exclude>docs/examples/**/target/**</exclude>
+        <exclude>docs/examples/**/node_modules/**</exclude>
+        <exclude>docs/examples/**/package-lock.json</exclude>
       </excludes>
     </fileSet>
     <fileSet>

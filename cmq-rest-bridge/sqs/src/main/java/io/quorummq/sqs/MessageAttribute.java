@@ -170,12 +170,14 @@ record MessageAttribute(String type, String value) {
 
     /** Returns the bytes that the attributes count toward the size of their message. */
     static int sizeOf(Map<String, MessageAttribute> attributes) {
-        return attributes.entrySet().stream()
-                .mapToInt(entry -> entry.getKey().length()
-                        + MessageSize.ofText(entry.getValue().type)
-                        + MessageSize.ofBody(
-                                entry.getValue().value, entry.getValue().isBinary()))
-                .sum();
+        var size = 0;
+        for (var entry : attributes.entrySet()) {
+            var attribute = entry.getValue();
+            size += entry.getKey().length()
+                    + MessageSize.ofText(attribute.type)
+                    + MessageSize.ofBody(attribute.value, attribute.isBinary());
+        }
+        return size;
     }
 
     /** Returns the digest that SDKs verify. */

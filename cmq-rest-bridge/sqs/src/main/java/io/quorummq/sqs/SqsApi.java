@@ -60,8 +60,8 @@ public final class SqsApi implements ForeignApi {
         var authorization = request.getHeaders().get(HttpHeader.AUTHORIZATION);
         var query = request.getHttpURI().getQuery();
         return request.getHeaders().contains(TARGET)
-                || (authorization != null && authorization.startsWith(SigV4Signature.ALGORITHM))
-                || (query != null && query.contains("X-Amz-Algorithm=" + SigV4Signature.ALGORITHM));
+                || (authorization != null && authorization.startsWith(SigV4Scope.ALGORITHM))
+                || (query != null && query.contains("X-Amz-Algorithm=" + SigV4Scope.ALGORITHM));
     }
 
     @Override
@@ -95,15 +95,15 @@ public final class SqsApi implements ForeignApi {
     private AuthenticatedRequest authenticated(long id, Request request, byte[] body, String address) {
         var headers = request.getHeaders();
         var action = actionOf(headers.get(TARGET));
-        var signature = authenticator.verify(request, body, address);
+        var scope = authenticator.verify(request, body, address);
         var parameters = new HashMap<>(action.routing().apply(SqsInput.parse(body)));
         parameters.put(SqsCall.REQUEST, new String(body, StandardCharsets.UTF_8));
-        parameters.put("SecretId", signature.accessKey());
+        parameters.put("SecretId", scope.accessKey());
         NativeRequests.mark(action.name(), parameters);
         var host = Objects.requireNonNullElse(headers.get(HttpHeader.HOST), "");
         var isSecure =
                 request.getConnectionMetaData().isSecure() || headers.contains(HttpHeader.X_FORWARDED_PROTO, "https");
-        new SqsNames((isSecure ? "https://" : "http://") + host, signature.region()).addTo(parameters);
+        new SqsNames((isSecure ? "https://" : "http://") + host, scope.region()).addTo(parameters);
         return new AuthenticatedRequest(id, 0, action.name(), parameters, host);
     }
 

@@ -55,7 +55,9 @@ record SqsInput(Map<?, ?> members) {
     }
 
     List<String> names() {
-        return members.keySet().stream().map(String::valueOf).toList();
+        return members.isEmpty()
+                ? List.of()
+                : members.keySet().stream().map(String::valueOf).toList();
     }
 
     /** Returns the members, which must all be strings. */

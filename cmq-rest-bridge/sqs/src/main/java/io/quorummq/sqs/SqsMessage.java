@@ -27,7 +27,7 @@ import java.util.UUID;
 
 /**
  * A message as SQS clients see it, and its mapping to a stored one. What properties cannot express is in the message's
- * annotation, a JSON object with these members:
+ * annotation. That is just the nonce if there is nothing else, and otherwise a JSON object with these members:
  *
  * <ul>
  *   <li>{@code n}: the nonce
@@ -113,7 +113,11 @@ record SqsMessage(
             annotation.put("b", true);
         }
         return new NewMessage(
-                body, isBytes, delay, metadata.annotation(Json.text(annotation)).build());
+                body,
+                isBytes,
+                delay,
+                metadata.annotation(annotation.size() == 1 ? nonce : Json.text(annotation))
+                        .build());
     }
 
     /** Returns whether the attribute must not become a property. The trace context is always a string. */
@@ -153,12 +157,13 @@ record SqsMessage(
         }
         var system = new HashMap<String, String>();
         metadata.groupId().ifPresent(group -> system.put(GROUP, group));
-        var plain = new SqsMessage(JsonValues.wellFormed(message.body()), attributes, system, "");
+        var annotation = metadata.annotation().orElse("");
+        var plain = new SqsMessage(JsonValues.wellFormed(message.body()), attributes, system, annotation);
         try {
-            return metadata.annotation()
-                    .map(text -> plain.annotated(
-                            SqsInput.parse(text.getBytes(StandardCharsets.UTF_8)), properties, message.isBase64()))
-                    .orElse(plain);
+            return annotation.startsWith("{")
+                    ? plain.annotated(
+                            SqsInput.parse(annotation.getBytes(StandardCharsets.UTF_8)), properties, message.isBase64())
+                    : plain;
         } catch (CmqException | IllegalArgumentException | NoSuchElementException notOurs) {
             return plain; // An AMQP client can set any annotation.
         }

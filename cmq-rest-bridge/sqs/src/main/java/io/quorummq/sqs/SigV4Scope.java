@@ -13,34 +13,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.jetty.server.Request;
 
-/**
- * The {@code Authorization} header of AWS Signature Version 4.
- *
- * @param signedHeaders their names, separated by semicolons
- */
-record SigV4Signature(
-        String accessKey, String date, String region, String service, String signedHeaders, String signature) {
+/** The header {@code Authorization} of AWS Signature Version 4 up to its signature. A client sends the same one all day. */
+record SigV4Scope(String accessKey, String date, String region, String service, List<String> signedHeaders) {
     static final String ALGORITHM = "AWS4-HMAC-SHA256";
+    static final int SIGNATURE_LENGTH = 64;
 
     private static final String END = "aws4_request";
     private static final String HMAC = "HmacSHA256";
     private static final Pattern FORM =
-            Pattern.compile(ALGORITHM + " +Credential=([^/]{1,128})/([0-9]{8})/([\\w.-]{1,64})/([\\w-]{1,64})/" + END
-                    + ", *SignedHeaders=([\\w;.-]{1,1000}), *Signature=([0-9a-f]{64})");
+            Pattern.compile(ALGORITHM + " {1,9}Credential=([^/]{1,128})/([0-9]{8})/([\\w.-]{1,64})/([\\w-]{1,64})/"
+                    + END + ", {0,9}SignedHeaders=([\\w;.-]{1,1000}), {0,9}Signature=");
 
-    static Optional<SigV4Signature> parse(String header) {
-        var parts = FORM.matcher(header);
+    static Optional<SigV4Scope> parse(String text) {
+        var parts = FORM.matcher(text);
         return parts.matches()
-                ? Optional.of(new SigV4Signature(
-                        parts.group(1), parts.group(2), parts.group(3), parts.group(4), parts.group(5), parts.group(6)))
+                ? Optional.of(new SigV4Scope(
+                        parts.group(1),
+                        parts.group(2),
+                        parts.group(3),
+                        parts.group(4),
+                        List.of(parts.group(5).split(";", -1))))
                 : Optional.empty();
     }
 
-    List<String> headerNames() {
-        return List.of(signedHeaders.split(";", -1));
-    }
-
-    String scope() {
+    String text() {
         return date + "/" + region + "/" + service + "/" + END;
     }
 
@@ -66,7 +62,7 @@ record SigV4Signature(
                                 ? ""
                                 : Stream.of(query.split("&", -1)).sorted().collect(Collectors.joining("&")))
                 .append('\n');
-        for (var name : headerNames()) {
+        for (var name : signedHeaders) {
             var value =
                     String.join(",", request.getHeaders().getValuesList(name)).strip();
             canonical
@@ -75,13 +71,17 @@ record SigV4Signature(
                     .append(value.contains("  ") ? value.replaceAll(" +", " ") : value)
                     .append('\n');
         }
-        canonical.append('\n').append(signedHeaders).append('\n').append(Digests.sha256Hex(body));
-        return utf8(String.join("\n", ALGORITHM, time, scope(), Digests.sha256Hex(utf8(canonical.toString()))));
+        canonical
+                .append('\n')
+                .append(String.join(";", signedHeaders))
+                .append('\n')
+                .append(Digests.sha256Hex(body));
+        return utf8(String.join("\n", ALGORITHM, time, text(), Digests.sha256Hex(utf8(canonical.toString()))));
     }
 
-    boolean isSignedWith(byte[] signingKey, byte[] text) {
+    static boolean isSignature(String signature, byte[] signingKey, byte[] text) {
         return MessageDigest.isEqual(
-                Digests.hmac(HMAC, signingKey, text), HexFormat.of().parseHex(signature));
+                utf8(HexFormat.of().formatHex(Digests.hmac(HMAC, signingKey, text))), utf8(signature));
     }
 
     private static String encodedAgain(String path) {

@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.sqs;
 
+import io.quorummq.core.CmqException;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.CmqQueue;
 import io.quorummq.core.queue.LeaseControl;
 import io.quorummq.core.queue.QueueAttribute;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.rest.action.Reply;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
 
 /** Deletes received messages, and changes their visibility. */
 final class LeaseActions {
@@ -26,23 +27,32 @@ final class LeaseActions {
 
     /** A receipt handle. It also names the delivery, so that a repeated delete can be told from one that comes too late. */
     record Receipt(ReceiptHandle handle, long storedId, int receiveCount) {
-        private static final Pattern FORM = Pattern.compile("[0-7][0-9a-f]{39}");
+        private static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
 
         static Receipt of(SqsInput input) {
             var text = input.required(HANDLE);
-            if (!FORM.matcher(text).matches()) {
-                throw SqsError.RECEIPT_HANDLE_IS_INVALID.because(HANDLE, text, "a handle that ReceiveMessage returns");
+            try {
+                if (text.length() == 2 * BYTES) {
+                    var in = ByteBuffer.wrap(HexFormat.of().parseHex(text));
+                    return new Receipt(new ReceiptHandle(in.getLong()), in.getLong(), in.getInt());
+                }
+            } catch (IllegalArgumentException malformed) {
+                throw invalid(text);
             }
-            return new Receipt(
-                    new ReceiptHandle(HexFormat.fromHexDigitsToLong(text, 0, 16)),
-                    HexFormat.fromHexDigitsToLong(text, 16, 32),
-                    HexFormat.fromHexDigits(text, 32, 40));
+            throw invalid(text);
+        }
+
+        private static CmqException invalid(String text) {
+            return SqsError.RECEIPT_HANDLE_IS_INVALID.because(HANDLE, text, "a handle that ReceiveMessage returns");
         }
 
         String text() {
-            return HexFormat.of().toHexDigits(handle.value())
-                    + HexFormat.of().toHexDigits(storedId)
-                    + HexFormat.of().toHexDigits(receiveCount);
+            return HexFormat.of()
+                    .formatHex(ByteBuffer.allocate(BYTES)
+                            .putLong(handle.value())
+                            .putLong(storedId)
+                            .putInt(receiveCount)
+                            .array());
         }
     }
 

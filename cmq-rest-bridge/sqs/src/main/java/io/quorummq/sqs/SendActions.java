@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Sends one message, or a batch whose valid entries are stored together and in order. */
 final class SendActions {
@@ -26,12 +25,14 @@ final class SendActions {
 
     private final CmqQueue queue;
     private final boolean isFifo;
+    private final String requestId;
     private final SendBatch accepted;
 
     private SendActions(SqsCall call) {
         queue = call.queues().getToSend(call.queueName());
         isFifo = QueueSettings.isFifo(queue.queue());
         accepted = queue.batch();
+        requestId = call.params().all().getOrDefault(SqsCall.REQUEST_ID, "");
     }
 
     private record Entry(SqsMessage message, Duration delay) {}
@@ -95,9 +96,7 @@ final class SendActions {
             throw SqsError.INVALID_PARAMETER_VALUE.because(SqsMessage.DEDUPLICATION, id.get(), "only in a FIFO queue");
         }
         // A repeated send must get the ID of the first.
-        var nonce = isFifo
-                ? Integer.toHexString(Objects.hashCode(system.get(SqsMessage.DEDUPLICATION)))
-                : Long.toHexString(ThreadLocalRandom.current().nextLong());
+        var nonce = isFifo ? Integer.toHexString(Objects.hashCode(system.get(SqsMessage.DEDUPLICATION))) : requestId;
         return new Entry(
                 new SqsMessage(body, MessageAttribute.parseAll(input.object("MessageAttributes")), system, nonce),
                 delay.filter(_ -> !isFifo).map(Duration::ofSeconds).orElseGet(queue::defaultDelay));

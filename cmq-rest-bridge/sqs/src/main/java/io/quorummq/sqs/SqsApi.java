@@ -98,6 +98,7 @@ public final class SqsApi implements ForeignApi {
         var scope = authenticator.verify(request, body, address);
         var parameters = new HashMap<>(action.routing().apply(SqsInput.parse(body)));
         parameters.put(SqsCall.REQUEST, new String(body, StandardCharsets.UTF_8));
+        parameters.put(SqsCall.REQUEST_ID, Long.toHexString(id));
         parameters.put("SecretId", scope.accessKey());
         NativeRequests.mark(action.name(), parameters);
         var host = Objects.requireNonNullElse(headers.get(HttpHeader.HOST), "");

@@ -18,6 +18,9 @@ record SqsCall(CmqQueueService queues, SqsInput input, RequestParams params, Cal
     /** The parameter that holds the client's JSON. */
     static final String REQUEST = "SqsRequest";
 
+    /** The parameter with the ID of the request. Each node counts from a random number. */
+    static final String REQUEST_ID = "SqsRequestId";
+
     static SqsCall of(CmqQueueService queues, RequestParams params, Caller caller) {
         return new SqsCall(
                 queues, SqsInput.parse(params.required(REQUEST).getBytes(StandardCharsets.UTF_8)), params, caller);

@@ -158,7 +158,9 @@ record SqsMessage(
         var system = new HashMap<String, String>();
         metadata.groupId().ifPresent(group -> system.put(GROUP, group));
         var annotation = metadata.annotation().orElse("");
-        var plain = new SqsMessage(JsonValues.wellFormed(message.body()), attributes, system, annotation);
+        // Only an AMQP message has the annotation, and its text comes from UTF-8.
+        var body = annotation.isEmpty() ? JsonValues.wellFormed(message.body()) : message.body();
+        var plain = new SqsMessage(body, attributes, system, annotation);
         try {
             return annotation.startsWith("{")
                     ? plain.annotated(

@@ -135,7 +135,7 @@ final class QueueErrorResponsesTest {
     @Test
     void deduplicationIdAllowsUpTo128VisibleAsciiCharacters() {
         cmq.call("CreateQueue", "queueName", "orders");
-        var longest = "!~" + "x".repeat(125);
+        var longest = "!~" + "x".repeat(126);
 
         for (var bad : List.of(longest + "x", "with blank", "tab\t", "\u007f")) {
             assertThat(cmq.call("SendMessage", "queueName", "orders", "msgBody", "x", "deduplicationId", bad))

@@ -7,7 +7,6 @@ import io.quorummq.core.message.NewMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -18,7 +17,7 @@ public final class SendBatch {
     private final QueueRecord queue;
     private final UnaryOperator<NewMessage> acceptance;
     private final List<NewMessage> messages = new ArrayList<>();
-    private final List<Optional<String>> keys = new ArrayList<>();
+    private final List<String> keys = new ArrayList<>();
 
     SendBatch(Broker broker, QueueRecord queue, UnaryOperator<NewMessage> acceptance) {
         this.broker = broker;
@@ -29,7 +28,7 @@ public final class SendBatch {
     /**
      * Adds a message, or rejects it as {@link CmqQueue#send} does and leaves the batch unchanged.
      *
-     * @param id only for a queue with {@code timedDeduplication}
+     * @param id only for a queue with {@code timedDeduplication}, and for all messages of the batch or none
      */
     public void add(NewMessage message, Optional<DeduplicationId> id) {
         addPart(message, id, 0);
@@ -43,11 +42,11 @@ public final class SendBatch {
                 .filter(_ -> QueueAttribute.GROUP_DEDUPLICATION.isOn(attributes))
                 .orElse("");
         messages.add(acceptance.apply(message));
-        keys.add(id.map(given -> given + " " + index)
+        id.map(given -> given + " " + index)
                 .or(() -> QueueAttribute.CONTENT_DEDUPLICATION.isOn(attributes)
                         ? Optional.of(DeduplicationId.ofContent(message.body()) + " 0")
                         : Optional.empty())
-                .map(key -> key + " " + group));
+                .ifPresent(key -> keys.add(key + " " + group));
     }
 
     /** Completes with the ID of each added message, or of the earlier message that it repeats. */
@@ -55,14 +54,6 @@ public final class SendBatch {
         if (messages.isEmpty()) {
             return CompletableFuture.completedStage(List.of());
         }
-        return keys.stream().allMatch(Optional::isEmpty)
-                ? broker.send(queue, messages)
-                : broker.sendDistinct(
-                        queue,
-                        messages,
-                        keys.stream()
-                                .map(key ->
-                                        key.orElseGet(() -> UUID.randomUUID().toString()))
-                                .toList());
+        return keys.isEmpty() ? broker.send(queue, messages) : broker.sendDistinct(queue, messages, keys);
     }
 }

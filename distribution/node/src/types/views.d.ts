@@ -45,6 +45,8 @@ type Unit = [number, string, string, ...string[]];
 
 interface Quantity {
   label: string;
+  /** An empty input means a default here, so "none" must not. */
+  isNoneZero?: boolean;
   /** Largest first. */
   units?: Unit[];
   /** The range is only a hint, because the server validates it. */

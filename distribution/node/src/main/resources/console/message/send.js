@@ -79,11 +79,11 @@ function DelayInput({ queueName }) {
     <${Awaits} data=${data ?? error} />
     <input type="hidden" name="usualDelay" value=${usual} />
     <input type="hidden" name="mayRepeat" value=${data?.contentDeduplication ?? ""} />
-    <div class="whole">${quantityFields({ delaySeconds: { ...DELAY.delaySeconds, unset } })}</div>`;
+    <div class="whole">${quantityFields({ delaySeconds: { ...DELAY.delaySeconds, unset, isNoneZero: usual !== "" } })}</div>`;
 }
 
 /**
- * Only SendMessage can delay a message, and it cannot reach a queue without a `queueId`.
+ * Only SendMessage can delay or deduplicate a message, and it cannot reach a queue without a `queueId`.
  * @param {QueueRow} queue
  */
 export function askToSend({ queueName, queueId }) {
@@ -92,10 +92,10 @@ export function askToSend({ queueName, queueId }) {
     submit: "Send",
     body: html`<${MessageInputs}>${queueId && html`<${DelayInput} queueName=${queueName} />`}<//>`,
     perform: async (form) => {
-      const isDelayed = form.edits.delaySeconds || form.values.usualDelay;
-      const action = isDelayed ? "SendMessage" : "PutMessage";
+      const { usualDelay, mayRepeat } = form.values;
+      const action = form.edits.delaySeconds || usualDelay || mayRepeat ? "SendMessage" : "PutMessage";
       const { msgId } = await form.call(action, { queueName, ...(await messageParameters(form)) });
-      return isDelayed && form.values.mayRepeat
+      return mayRepeat
         ? `The queue has accepted message ${msgId}. If it had the same body in the last five minutes, that is the earlier message.`
         : `Sent message ${msgId}.`;
     },

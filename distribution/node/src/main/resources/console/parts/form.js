@@ -113,6 +113,16 @@ export function Revision({ of }) {
 }
 
 /**
+ * Ties a deletion to the revision that it has read first, so that not even a repeat can take another object of that name.
+ * @param {{ of: { data?: { revision?: string } } }} props
+ */
+export function FirstRevision({ of }) {
+  const first = /** @type {{ current?: { revision?: string } }} */ (useRef());
+  first.current ??= of.data;
+  return html`<${Awaits} data=${first.current} /><${Revision} of=${first.current ?? {}} />`;
+}
+
+/**
  * Keeps a form from being submitted until it shows what it applies to.
  * @param {{ data: unknown }} props
  */

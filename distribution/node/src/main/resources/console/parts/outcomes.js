@@ -46,9 +46,7 @@ addEventListener("beforeunload", (event) => {
  */
 export function outcomeOf({ isUnknown, isConflict, message }) {
   if (isConflict) {
-    const text =
-      "Nothing was done, because this has changed in the meantime. You now see the change, beside any edits of yours.";
-    return { state: "failed", text };
+    return { state: "failed", text: "Nothing was done, because this has changed or was replaced in the meantime." };
   }
   return isUnknown
     ? { state: "unknown", text: `${message} The action may have taken effect, so check before you repeat it.` }

@@ -56,6 +56,9 @@ export function quantityText({ units = NO_UNIT, unset = "no limit", isDecimal = 
 function parse(quantity, input) {
   const { units = NO_UNIT } = quantity;
   const text = input.trim().toLowerCase();
+  if (text === "none" && quantity.isNoneZero) {
+    return "0";
+  }
   if (["", "none", quantityText(quantity, "").toLowerCase()].includes(text)) {
     return "";
   }

@@ -7,7 +7,7 @@ import { askToImport } from "../message/files.js";
 import { askToSend } from "../message/send.js";
 import { answered, Facts, opener } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { Awaits, Revision } from "../parts/form.js";
+import { Awaits, FirstRevision } from "../parts/form.js";
 import { Moment } from "../parts/quantities.js";
 import { useQuery } from "../query.js";
 import { link } from "../route.js";
@@ -88,7 +88,7 @@ function askToPurge({ queueName }) {
  * @param {{ queueName: string }} props
  */
 function QueueRevision({ queueName }) {
-  return html`<${Revision} of=${useQuery("GetQueueAttributes", { queueName }, { live: false }).data ?? {}} />`;
+  return html`<${FirstRevision} of=${useQuery("GetQueueAttributes", { queueName }, { live: false })} />`;
 }
 
 /** @param {QueueRow} queue */
@@ -99,6 +99,7 @@ function askToDelete({ queueName, queueId }) {
     danger: true,
     body: html`<p>This permanently deletes the queue.</p><${Losses} queueName=${queueName} isDeletion />
       ${queueId && html`<${QueueRevision} queueName=${queueName} />`}`,
+    isSnapshot: true,
     perform: async ({ call, go, values }) => {
       await call("RemoveQueue", { ...values, queueName });
       go(link("queues"));

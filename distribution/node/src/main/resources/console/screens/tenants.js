@@ -100,11 +100,12 @@ function askToDelete(tenant, selected) {
     submit: "Delete",
     danger: true,
     isGlobal: true,
+    isSnapshot: true,
     body: html`
       <p>A tenant can be deleted only when it has no users, queues, topics or dead letters.</p>
       <${Facts} of=${{ Queues, Topics, Messages }} />`,
     perform: async ({ call, go }) => {
-      await call("DeleteTenant", { ...AS_ONESELF, tenantName });
+      await call("DeleteTenant", { ...AS_ONESELF, tenantName, ifRevision: tenant.revision });
       if (selected === tenantName) {
         go(link("tenants", AS_ONESELF));
       }

@@ -8,7 +8,7 @@ import { Tail } from "../message/tail.js";
 import { Trace } from "../message/trace.js";
 import { answered, Heading, NotFound, opener, tabsOf } from "../parts/blocks.js";
 import { openDialog } from "../parts/dialog.js";
-import { Revision } from "../parts/form.js";
+import { FirstRevision } from "../parts/form.js";
 import { AddressSettings } from "../parts/settings.js";
 import { useQuery } from "../query.js";
 import { link } from "../route.js";
@@ -30,7 +30,7 @@ function Subscribers({ topic: { topicName, topicId } }) {
  * @param {{ topicName: string }} props
  */
 function TopicRevision({ topicName }) {
-  return html`<${Revision} of=${useQuery("GetTopicAttributes", { topicName }, { live: false }).data ?? {}} />`;
+  return html`<${FirstRevision} of=${useQuery("GetTopicAttributes", { topicName }, { live: false })} />`;
 }
 
 /** @param {TopicRow} topic */

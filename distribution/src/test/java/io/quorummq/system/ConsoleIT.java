@@ -280,7 +280,7 @@ final class ConsoleIT {
 
         browser.click("Balance").awaitText("entered since then");
         browser.click("Attributes").awaitText("Retention").resize(1280, 1130).screenshot("attributes");
-        browser.fill("visibilityTimeout", "99999").click("Preview…").awaitText("Enter 1 second to 12 hours.");
+        browser.fill("visibilityTimeout", "99999").click("Preview…").awaitText("Enter 0 seconds to 12 hours.");
         browser.fill("visibilityTimeout", "45")
                 .fill("deadLetterQueue", "reminders")
                 .fill("maxReceiveCount", "3");

@@ -184,6 +184,18 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
     }
 
     @Test
+    void repeatAfterALostResponseSparesANewQueueOfThatName() {
+        createQueue("reborn", "old");
+        showQueue("reborn").holdResponse("RemoveQueue");
+        browser.click("Delete…").click("Delete").loseResponse().awaitText("The outcome is unknown.");
+        createQueue("reborn", "new");
+
+        browser.click("Delete").awaitText("was replaced");
+
+        awaitBodies("reborn", "new");
+    }
+
+    @Test
     void rejectedRedriveIsAFailure() throws Exception {
         createDeadLetters("gone", "one", "two");
         call("DeleteQueue", "queueName", "gone");
@@ -271,7 +283,8 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                 .click("Preview…");
         browser.awaitText("30 seconds → 5 minutes").click("Cancel");
         browser.fill("visibilityTimeout", "13h").click("Preview…");
-        browser.awaitErrorAt("visibilityTimeout", "Enter 1 second to 12 hours.").fill("visibilityTimeout", "30");
+        browser.awaitErrorAt("visibilityTimeout", "Enter 0 seconds to 12 hours.")
+                .fill("visibilityTimeout", "30");
         browser.fill("maxMsgSize", "2MB").click("Preview…").awaitErrorAt("maxMsgSize", "Enter 1 KiB to 1 MiB.");
         browser.fill("maxMsgSize", "64KB")
                 .fill("deadLetterQueue", "absent")
@@ -557,6 +570,13 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         showQueue("patient").click("Attributes").awaitText("Default delay").awaitText("team=billing");
         browser.click("Send…").fill("msgBody", "later").click("Send").awaitText("Sent message");
 
+        browser.click("Send…")
+                .fill("msgBody", "now")
+                .click("More options")
+                .fill("delaySeconds", "none")
+                .click("Send");
+
+        awaitBodies("patient", "now");
         assertThat(call("GetQueueAttributes", "queueName", "patient").number("delayMsgNum"))
                 .isEqualTo(1);
     }

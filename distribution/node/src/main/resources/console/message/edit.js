@@ -35,7 +35,11 @@ function BodyInput({ queueName, msgId }) {
     }
     const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(Uint8Array.fromBase64(data));
     // A text area turns every line end into a line feed.
-    const parse = (/** @type {string} */ typed) => (text.includes("\r\n") ? typed.replace(/\r?\n/g, "\r\n") : typed);
+    const [lineEnd = "\n", otherLineEnd] = new Set(text.match(/\r\n|\r|\n/g));
+    if (otherLineEnd) {
+      return html`<p class="notice">The console cannot change this body, because it would lose its mixed line ends. Use <code>queue move --body</code>.</p>`;
+    }
+    const parse = (/** @type {string} */ typed) => typed.replace(/\r\n|\r|\n/g, lineEnd);
     return html`<${Field} label="Body" name="msgBody" as="textarea" rows="10" initial=${text} parse=${parse} />`;
   });
 }

@@ -31,7 +31,7 @@ function Losses({ queueName, isDeletion }) {
   const query = useQuery("DescribeQueues", { queueName, withDependents: 1 });
   const losses = answered(query, ({ queueList: [queue] }) => {
     if (!queue) {
-      return html`<p class="notice warn">The queue no longer exists.</p>`;
+      return html`<p class="notice warn">The queue no longer exists, or you may no longer see it.</p>`;
     }
     const { leased, delayed, consumers, quarantined, subscriptionList = [], deadLetterSourceList = [] } = queue;
     const subscriptions = subscriptionList.map((one) => `${one.subscriptionName} to the topic ${one.topicName}`);

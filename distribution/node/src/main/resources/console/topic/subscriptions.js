@@ -31,7 +31,7 @@ function Losses({ listed }) {
         ? html`
           <p><b>${row.endpoint}</b> no longer receives the topic's messages. ${row.protocol === "queue" && "That queue and its messages stay."}</p>
           <p>The subscription's backlog, now <b>${count(row.msgCount, "message")}</b>, is permanently deleted.</p>`
-        : html`<p class="notice warn">The subscription no longer exists.</p>`,
+        : html`<p class="notice warn">The subscription no longer exists, or you may no longer see it.</p>`,
     )}`;
 }
 

@@ -581,6 +581,25 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                 .isEqualTo(1);
     }
 
+    @Test
+    void editKeepsTheLineEndsOfABody() {
+        createQueue("segments", "MSH\rPID", "mixed\r\nline\nends");
+
+        showQueue("segments")
+                .click("Messages")
+                .clickFirst("MSH", "button")
+                .click("Edit…")
+                .fill("msgBody", "MSH\nOBX")
+                .click("Save");
+
+        awaitBodies("segments", "MSH\rOBX", "mixed\r\nline\nends");
+        showQueue("segments")
+                .click("Messages")
+                .clickFirst("mixed", "button")
+                .click("Edit…")
+                .awaitText("mixed line ends");
+    }
+
     private static void replace(String id, String body) {
         call("MoveMessages", "queueName", "replaced", "targetQueue", "replaced", "msgId.1", id, "msgBody", body);
     }

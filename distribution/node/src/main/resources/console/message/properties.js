@@ -76,7 +76,8 @@ function Row({ id, initial, onRemove }) {
       <${Field} label="Type" name="propertyType.${id}" as="select" initial=${initial?.type}>
         ${Object.keys(TYPES).map((type) => html`<option value=${type}>${type}</option>`)}
       <//>
-      <${Field} label="Value" name="propertyValue.${id}" initial=${initial?.text} />
+      <${Field} label="Value" name="propertyValue.${id}" initial=${initial?.text}
+        as=${/[\r\n]/.test(initial?.text ?? "") ? "textarea" : "input"} />
       <button type="button" onClick=${onRemove}>Remove</button>
     </div>`;
 }
@@ -126,6 +127,11 @@ export function propertyParameters({ values, edits }, initial = []) {
         throw new CallError("Only the start of this value is shown. Enter all of it, or undo your change.", {
           parameter: keys[2],
         });
+      }
+      if (shown.includes("\r")) {
+        const advice =
+          "A form cannot keep the carriage returns of this value. Remove the property, or undo your change.";
+        throw new CallError(advice, { parameter: keys[2] });
       }
       if (!TYPES[type].accepts(text)) {
         throw new CallError(`Enter ${TYPES[type].expected}.`, { parameter: keys[2] });

@@ -185,10 +185,11 @@ function AckTimeout({ queue }) {
     openDialog({
       title: `Change ${nameText(queueName)}`,
       submit: "Save",
+      isSnapshot: true,
       body: quantityFields({ ackTimeoutSeconds: LIMITS.ackTimeoutSeconds }, values),
       perform: async ({ call, edits }) => {
         requireEdits(edits);
-        await call("SetAckTimeout", { queueName, ...settingsOf(edits) });
+        await call("SetAckTimeout", { queueName, ifRevision: values.ackTimeoutSeconds || "0", ...settingsOf(edits) });
         return "Saved the timeout.";
       },
     });

@@ -600,6 +600,33 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
                 .awaitText("mixed line ends");
     }
 
+    @Test
+    void editKeepsTheLineBreaksOfAProperty() {
+        createQueue("noted");
+        call("SendMessage", "queueName", "noted", "msgBody", "letter", "properties", "{\"note\":\"one\\ntwo\"}");
+
+        showQueue("noted")
+                .click("Messages")
+                .clickFirst("letter", "button")
+                .click("Edit…")
+                .fill("propertyName.1", "remark")
+                .click("Save")
+                .awaitText("Replaced 1 message");
+
+        assertThat(call("ReceiveMessage", "queueName", "noted").members().toString())
+                .contains("remark=one\ntwo");
+    }
+
+    @Test
+    void timeoutOfAQueueWithoutOtherSettingsIsNotOverwritten() {
+        call("DeclareQueue", "queueName", "latest", "lastValueKey", "key");
+        showQueue("latest").click("Attributes").click("Change…").fill("ackTimeoutSeconds", "30");
+        call("SetAckTimeout", "queueName", "latest", "ackTimeoutSeconds", "600");
+
+        browser.click("Save").awaitText("Nothing was done", "10 minutes");
+        browser.click("Change…").fill("ackTimeoutSeconds", "30").click("Save").awaitText("Saved the timeout");
+    }
+
     private static void replace(String id, String body) {
         call("MoveMessages", "queueName", "replaced", "targetQueue", "replaced", "msgId.1", id, "msgBody", body);
     }

@@ -18,7 +18,9 @@ public final class SetAckTimeout implements Action {
         var queue = params.required("queueName");
         var parameter = QueueAttribute.ACK_TIMEOUT.parameter();
         var seconds = params.required(parameter).equalsIgnoreCase("none") ? 0 : params.requiredLong(parameter);
-        return queues.setAckTimeout(queue, seconds).thenApply(set -> Reply.done());
+        return queues.onlyIf(params.precondition())
+                .setAckTimeout(queue, seconds)
+                .thenApply(set -> Reply.done());
     }
 
     @Override

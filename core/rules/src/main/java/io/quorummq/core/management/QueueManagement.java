@@ -81,7 +81,7 @@ public interface QueueManagement {
     CompletionStage<Void> setPaused(String queue, boolean isPaused);
 
     /** Sets the acknowledgement timeout of a durable queue that is not visible to CMQ actions. Zero removes it. */
-    CompletionStage<Void> setAckTimeout(String queue, Duration timeout);
+    CompletionStage<Void> setAckTimeout(String queue, Duration timeout, Precondition precondition);
 
     /** Closes one of the connections in the caller's inventory, and completes with its client. */
     CompletionStage<Inventory.ClientInfo> closeConnection(String connectionId);

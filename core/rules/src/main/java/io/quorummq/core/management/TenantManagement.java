@@ -119,8 +119,8 @@ public record TenantManagement(QueueManagement byAddress, TenantName tenant) imp
     }
 
     @Override
-    public CompletionStage<Void> setAckTimeout(String queue, Duration timeout) {
-        return byAddress.setAckTimeout(addressOf(queue), timeout);
+    public CompletionStage<Void> setAckTimeout(String queue, Duration timeout, Precondition precondition) {
+        return byAddress.setAckTimeout(addressOf(queue), timeout, precondition);
     }
 
     @Override

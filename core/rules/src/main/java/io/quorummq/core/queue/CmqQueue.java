@@ -5,6 +5,7 @@ import io.quorummq.core.Accounts;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.Permission;
+import io.quorummq.core.Precondition;
 import io.quorummq.core.Revision;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
@@ -109,7 +110,7 @@ public final class CmqQueue {
                 ? CompletableFuture.completedStage(new CmqQueue(broker, now, queues))
                 : update(now, changed(now, changes.without(QueueAttribute.ACK_TIMEOUT)));
         return updated.thenCompose(result -> queues.management()
-                .setAckTimeout(now.name().value(), Duration.ofSeconds(seconds))
+                .setAckTimeout(now.name().value(), Duration.ofSeconds(seconds), Precondition.NONE)
                 .thenApply(stored -> result));
     }
 

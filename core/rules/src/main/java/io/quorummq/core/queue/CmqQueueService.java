@@ -427,7 +427,7 @@ public final class CmqQueueService {
         var known = findRegular(name);
         return known.isPresent()
                 ? new CmqQueue(broker(), known.get(), this).set(change).thenAccept(changed -> {})
-                : management().setAckTimeout(name, Duration.ofSeconds(seconds));
+                : management().setAckTimeout(name, Duration.ofSeconds(seconds), precondition);
     }
 
     /** Returns whether this shard has a {@link QualifiedQueue} with exactly this valid name. */

@@ -190,9 +190,9 @@ record ArtemisManagement(
     }
 
     @Override
-    public CompletionStage<Void> setAckTimeout(String name, Duration timeout) {
+    public CompletionStage<Void> setAckTimeout(String name, Duration timeout, Precondition precondition) {
         return control.call(() -> {
-            deliveries.setAckTimeout(name, timeout);
+            deliveries.setAckTimeout(name, timeout, precondition);
             return null;
         });
     }

@@ -5,6 +5,8 @@ import io.quorummq.core.Audit;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.Permission;
+import io.quorummq.core.Precondition;
+import io.quorummq.core.Revision;
 import io.quorummq.core.artemis.feature.consumer.AcknowledgementMonitor;
 import io.quorummq.core.artemis.feature.consumer.ClientCloser;
 import io.quorummq.core.artemis.feature.consumer.DeliverySettings;
@@ -26,8 +28,11 @@ record DeliveryManager(OperatorAccess operator, DeliverySettings settings, Ackno
     }
 
     /** Blocks until the change is durable. */
-    void setAckTimeout(String name, Duration timeout) throws Exception {
-        settings.setAckTimeout(operator.queue("queueName", name, Permission.CHANGE), name, timeout);
+    /** The timeout is the only setting of such a queue, so its number of seconds is the revision. */
+    void setAckTimeout(String name, Duration timeout, Precondition precondition) throws Exception {
+        var queue = operator.queue("queueName", name, Permission.CHANGE);
+        precondition.check(new Revision(Long.toString(settings.ackTimeout(queue).toSeconds())));
+        settings.setAckTimeout(queue, name, timeout);
     }
 
     /** Finds only the connections that the operator can list, so that an ID reveals nothing about the others. */

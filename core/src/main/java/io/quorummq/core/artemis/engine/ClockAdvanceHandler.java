@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  */
 record ClockAdvanceHandler(EngineContext context) {
     private static final long STEP_SECONDS_MAX = 60;
+    private static final long START_SECONDS_MAX = 5;
 
     /**
      * Releases due messages and removes expired ones. Delayed messages in memory are released first, because they were
@@ -31,6 +32,26 @@ record ClockAdvanceHandler(EngineContext context) {
                 repeatOn(queue, queue.evictor()::removeFromHead);
             }
         }
+    }
+
+    /** Releases the messages in memory that became due while no engine ran, so that those of the buckets cannot overtake them. */
+    void releaseOverdue() {
+        var now = context.now();
+        var releases = context.queues().loaded().stream()
+                .filter(queue -> queue.table().nextDelayed().orElse(Long.MAX_VALUE) <= now
+                        || queue.transit().hasMovedSince(queue.transit().mark()))
+                .map(queue -> {
+                    var appended = new CompletableFuture<Boolean>();
+                    queue.getExecutor().execute(() -> {
+                        queue.due().releaseUntil(now);
+                        queue.flushOnIntermediate(() -> appended.complete(true));
+                    });
+                    return appended;
+                })
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(releases)
+                .completeOnTimeout(null, START_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
     }
 
     private static void repeatOn(GateQueue queue, Callable<Boolean> step) {

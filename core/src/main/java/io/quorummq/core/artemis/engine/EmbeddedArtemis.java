@@ -388,6 +388,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         }
         try {
             new AcceptorChecks(configuration).requireOpen(server.getRemotingService());
+            new ClockAdvanceHandler(context).releaseOverdue();
             context.parts().forEach(EnginePart::start);
         } catch (RuntimeException e) {
             close();

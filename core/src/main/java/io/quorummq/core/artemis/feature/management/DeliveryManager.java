@@ -27,8 +27,7 @@ record DeliveryManager(OperatorAccess operator, DeliverySettings settings, Ackno
         settings.setPaused(operator.queue("queueName", name, Permission.CHANGE), name, isPaused);
     }
 
-    /** Blocks until the change is durable. */
-    /** The timeout is the only setting of such a queue, so its number of seconds is the revision. */
+    /** Blocks until the change is durable. The timeout is the only setting of such a queue, so its number of seconds is the revision. */
     void setAckTimeout(String name, Duration timeout, Precondition precondition) throws Exception {
         var queue = operator.queue("queueName", name, Permission.CHANGE);
         precondition.check(new Revision(Long.toString(settings.ackTimeout(queue).toSeconds())));

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +115,19 @@ final class DelayTest {
             assertThat(engine.receive(1)).isEmpty();
             clock.advance(half);
             assertThat(receive(engine, 1)).containsExactly("relative");
+        }
+    }
+
+    @Test
+    void overdueMessagesOfBucketsFollowThoseInMemory() {
+        try (var engine = engine()) {
+            engine.sendTo(ORDERS, "distant", Duration.ofMinutes(30));
+            var near = Collections.nCopies(900, new NewMessage("near", Duration.ofSeconds(110)));
+            TestEngine.now(engine.broker().send(engine.find(ORDERS), near));
+
+            engine.restart(() -> clock.advance(Duration.ofHours(1)));
+
+            assertThat(receive(engine, 901)).hasSize(901).endsWith("near", "distant");
         }
     }
 

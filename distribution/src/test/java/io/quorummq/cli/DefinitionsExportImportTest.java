@@ -168,7 +168,7 @@ final class DefinitionsExportImportTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         queues | {'queueName':'a','visibilityTimout':5}             | no member 'visibilityTimout'
-        queues | {'queueName':'a','visibilityTimeout':0}            | allowed: 1 to 43200
+        queues | {'queueName':'a','visibilityTimeout':43201}        | allowed: 0 to 43200
         queues | {'queueName':'a','visibilityTimeout':null}         | has no value
         queues | {'queueName':'a','trace':1,'trace':0}              | Duplicate
         queues | {'queueName':'a.*','visibilityTimeout':5}          | a valid name

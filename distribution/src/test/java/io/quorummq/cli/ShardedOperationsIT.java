@@ -120,8 +120,8 @@ final class ShardedOperationsIT {
         var console =
                 ConsoleClient.of("127.0.0.1:" + cluster.port("n1", Port.ADMIN)).loggedIn(GLOBEX);
 
-        assertThat(console.json("CreateQueue queueName=never visibilityTimeout=0"))
-                .containsAllEntriesOf(Map.of("status", 400, "parameter", "visibilityTimeout", "min", 1, "max", 43_200));
+        assertThat(console.json("CreateQueue queueName=never visibilityTimeout=43201"))
+                .containsAllEntriesOf(Map.of("status", 400, "parameter", "visibilityTimeout", "min", 0, "max", 43_200));
     }
 
     @Test

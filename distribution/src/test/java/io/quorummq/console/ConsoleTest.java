@@ -351,7 +351,7 @@ final class ConsoleTest {
             admin.ok(setup);
         }
         var table = """
-        CreateQueue queueName=a visibilityTimeout=0 | invalid-request visibilityTimeout 1 43200
+        CreateQueue queueName=a visibilityTimeout=43201 | invalid-request visibilityTimeout 0 43200
         CreateQueue queueName=a retryMultiplier=0.5 | invalid-request retryMultiplier 1 100
         CreateQueue queueName=a deadLetterPolicy={"deadLetterQueue":"DLQ","maxReceiveCount":0} | invalid-request maxReceiveCount 1 1000
         CreateQueue queueName=a deadLetterPolicy={"deadLetterQueue":"no","maxReceiveCount":1} | invalid-request deadLetterQueue

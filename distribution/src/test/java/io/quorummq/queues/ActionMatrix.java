@@ -31,7 +31,6 @@ final class ActionMatrix {
                     "DescribeHistory queueName=QUEUE",
                     "DescribeAddressSettings address=QUEUE",
                     "DescribeDefaults",
-                    "TailQueue queueName=QUEUE",
                     "BrowseMessages queueName=QUEUE state=delayed",
                     "queue browse QUEUE --state all --text x",
                     "queue purge QUEUE --dry-run",
@@ -79,6 +78,7 @@ final class ActionMatrix {
                     done("queue set QUEUE lateDeletes=1"),
                     done("queue set QUEUE plainLeases=1"),
                     done("SetAckTimeout queueName=QUEUE ackTimeoutSeconds=604800"),
+                    optional("TailQueue queueName=QUEUE"), // A tenant can have only 32 tails at once.
                     done("queue pause QUEUE"),
                     done("PauseQueue queueName=QUEUE"),
                     rejected("CloseConsumer queueName=QUEUE consumerId=1"),

@@ -43,7 +43,10 @@ record ClockAdvanceHandler(EngineContext context) {
                 .map(queue -> {
                     var appended = new CompletableFuture<Boolean>();
                     queue.getExecutor().execute(() -> {
-                        queue.due().releaseUntil(now);
+                        var hasMore = true;
+                        while (hasMore) {
+                            hasMore = queue.due().releaseUntil(now);
+                        }
                         queue.flushOnIntermediate(() -> appended.complete(true));
                     });
                     return appended;

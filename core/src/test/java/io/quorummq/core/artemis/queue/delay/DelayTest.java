@@ -122,12 +122,12 @@ final class DelayTest {
     void overdueMessagesOfBucketsFollowThoseInMemory() {
         try (var engine = engine()) {
             engine.sendTo(ORDERS, "distant", Duration.ofMinutes(30));
-            var near = Collections.nCopies(900, new NewMessage("near", Duration.ofSeconds(110)));
+            var near = Collections.nCopies(1100, new NewMessage("near", Duration.ofSeconds(110)));
             TestEngine.now(engine.broker().send(engine.find(ORDERS), near));
 
             engine.restart(() -> clock.advance(Duration.ofHours(1)));
 
-            assertThat(receive(engine, 901)).hasSize(901).endsWith("near", "distant");
+            assertThat(receive(engine, 1101)).hasSize(1101).endsWith("near", "distant");
         }
     }
 

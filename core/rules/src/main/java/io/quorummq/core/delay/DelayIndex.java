@@ -8,7 +8,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,6 +184,24 @@ public final class DelayIndex {
     }
 
     /**
+     * Returns the bucket in which a message cannot overtake the earlier messages of its queues, if they have any. That is the one for its time in the
+     * coarsest ring with such a message, because after an outage the finer rings are emptied first.
+     *
+     * @param allowed selects the buckets whose messages count
+     */
+    public synchronized Optional<Bucket> behindEarlier(Collection<Long> queues, long due, Predicate<Bucket> allowed) {
+        if (queues.stream().noneMatch(byQueue::containsKey)) {
+            return Optional.empty();
+        }
+        return buckets.entrySet().stream()
+                .filter(entry ->
+                        allowed.test(entry.getKey()) && entry.getValue().hasDueBy(queues, due))
+                .map(Map.Entry::getKey)
+                .reduce((one, other) -> one.isFinerThan(other) ? other : one)
+                .map(earlier -> earlier.ring().at(due));
+    }
+
+    /**
      * Returns when the first message in any bucket is due. The result is approximate while messages are being moved.
      */
     public synchronized OptionalLong firstDue() {
@@ -233,6 +253,16 @@ public final class DelayIndex {
         private final Map<Long, QueueTally> tallies = new HashMap<>();
         private long messages;
         private long firstDue = Long.MAX_VALUE;
+
+        boolean hasDueBy(Collection<Long> queues, long time) {
+            for (var queue : queues) {
+                var tally = tallies.get(queue);
+                if (tally != null && tally.firstDue <= time) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     private static final class QueueTally {

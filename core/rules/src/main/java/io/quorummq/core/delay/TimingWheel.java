@@ -46,6 +46,21 @@ public final class TimingWheel {
             return ring.name + "." + number;
         }
 
+        /** Returns whether the time lies in this bucket's span, in any round. */
+        public boolean covers(long time) {
+            return equals(ring.at(time));
+        }
+
+        /** Returns the start of the ring's span in which the time lies. */
+        public long spanStart(long time) {
+            return time - Math.floorMod(time, ring.width.toMillis());
+        }
+
+        /** Returns whether this bucket's span is shorter than the other's. */
+        public boolean isFinerThan(Bucket other) {
+            return ring.width.compareTo(other.ring.width) < 0;
+        }
+
         /** Returns whether messages move from this bucket to their target queues rather than to another bucket. */
         public boolean isFine() {
             return ring.equals(MINUTES);
@@ -56,7 +71,7 @@ public final class TimingWheel {
          * the epoch.
          */
         public long visitAt(long firstDue) {
-            var from = isFine() ? firstDue : firstDue - Math.floorMod(firstDue, ring.width.toMillis());
+            var from = isFine() ? firstDue : spanStart(firstDue);
             return from - ring.ahead.toMillis();
         }
     }

@@ -3,10 +3,8 @@ package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.TimingWheel;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -42,6 +40,11 @@ final class BucketWindow implements AutoCloseable {
     private long until = Long.MAX_VALUE;
 
     private boolean atEnd;
+    private boolean wasRead;
+    private boolean isFull;
+
+    /** The earliest due time that was read, apart from messages that no queue needs. */
+    private long earliest = Long.MAX_VALUE;
 
     /**
      * Opens the bucket for reading.
@@ -86,7 +89,8 @@ final class BucketWindow implements AutoCloseable {
             readAgain();
         }
         do {
-            if (bytes >= bytesMax && !messages.isEmpty() && messages.last().wake() <= now) {
+            isFull = bytes >= bytesMax && !messages.isEmpty() && messages.last().wake() <= now;
+            if (isFull) {
                 return; // More messages are due than fit in memory, so those already read must be moved first.
             }
             for (var waiting : reader.next()) {
@@ -96,6 +100,7 @@ final class BucketWindow implements AutoCloseable {
         } while (!atEnd && System.nanoTime() < deadlineNanos);
         if (atEnd) {
             census = null;
+            wasRead = true;
         }
     }
 
@@ -121,6 +126,9 @@ final class BucketWindow implements AutoCloseable {
             until = Math.min(until, waiting.wake());
             return;
         }
+        if (waiting.wake() > 0) {
+            earliest = Math.min(earliest, waiting.wake());
+        }
         messages.add(waiting);
         known.put(waiting.position(), waiting);
         bytes += waiting.bytes();
@@ -140,16 +148,24 @@ final class BucketWindow implements AutoCloseable {
         return census == null ? WINDOW_MILLIS : 2 * TimingWheel.READ_AHEAD.toMillis();
     }
 
+    BucketEntry first() {
+        return messages.first();
+    }
+
+    /** Removes and returns the first message. The caller must then call {@link #markMoved} or {@link #markFailed}. */
+    BucketEntry takeFirst() {
+        return messages.removeFirst();
+    }
+
     /**
-     * Removes and returns the due messages in order. The caller must then call {@link #markMoved} or {@link #markFailed} for
-     * each.
+     * Returns the time from which messages must wait, because this bucket has not been read once and may hold earlier ones. If its due messages fill the
+     * memory, they go first as they are.
      */
-    List<BucketEntry> due(long now, int max) {
-        var due = new ArrayList<BucketEntry>();
-        while (!messages.isEmpty() && messages.first().wake() <= now && due.size() < max) {
-            due.add(messages.pollFirst());
-        }
-        return due;
+    long holdsBackFrom() {
+        return wasRead || earliest == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : queue.bucket().spanStart(earliest)
+                        + (isFull ? queue.bucket().ring().width().toMillis() : 0);
     }
 
     /** Records that the message has left this bucket. */

@@ -32,6 +32,7 @@ final class CascadeJob implements DelayJob {
     private final List<BucketEntry> late = new ArrayList<>();
     private long batchBytes;
     private long lateBytes;
+    private long firstLate = Long.MAX_VALUE;
     private long left = Long.MAX_VALUE;
     private long stuck = Long.MAX_VALUE;
 
@@ -91,6 +92,11 @@ final class CascadeJob implements DelayJob {
         return stuck == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(stuck);
     }
 
+    /** Returns the time from which other messages must wait for the overdue ones of the previous leader. */
+    long holdsBackFrom() {
+        return isCounting() ? firstLate : Long.MAX_VALUE;
+    }
+
     /** Returns whether this job also counts the messages that it reads. */
     boolean isCounting() {
         return census != null;
@@ -107,6 +113,9 @@ final class CascadeJob implements DelayJob {
         var now = clock.millis();
         if (waiting.wake() <= now) {
             late.add(waiting);
+            if (waiting.wake() > 0) {
+                firstLate = Math.min(firstLate, waiting.wake());
+            }
             lateBytes += waiting.bytes();
             if (lateBytes > lateBytesMax) {
                 moveLate();

@@ -60,8 +60,16 @@ public final class DelayEngine implements SendStep.Provider {
         this.mover = new DelayedMessageMover(server, destinations, buckets, index, meter, planner, clock);
         this.scheduler = new DelayScheduler(
                 buckets, destinations, index, planner, mover, memoryBytes, clock, this::applyMirroredAcks);
-        this.routing =
-                new DelayRouting(server, destinations, buckets, index, planner, memoryBytes, clock, scheduler::wake);
+        this.routing = new DelayRouting(
+                server,
+                destinations,
+                buckets,
+                index,
+                planner,
+                memoryBytes,
+                clock,
+                scheduler::wake,
+                () -> !hasCounted() && buckets.exist());
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.storage.message.DelayTicket;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.TimingWheel;
 import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -21,8 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides where a delayed message is held, before it is first written. It stays in memory in its queue if it is due
- * soon and memory is available; otherwise it goes to a delay bucket, an internal queue on disk.
+ * Decides where a delayed message is held, before it is first written. It stays in memory in its queue if it is due soon, memory is available and no earlier message of the queue is in a bucket; otherwise it goes to a delay bucket, an internal queue on disk.
  */
 final class DelayRouting implements SendStep {
     private static final Logger LOG = LoggerFactory.getLogger(DelayRouting.class);
@@ -48,11 +48,13 @@ final class DelayRouting implements SendStep {
     private final long memoryBytes;
     private final InstantSource clock;
     private final Runnable onUrgent;
+    private final BooleanSupplier isCounting;
 
     /**
      * Creates the plugin.
      *
      * @param onUrgent called when a message that is due almost immediately is put into a bucket
+     * @param isCounting whether the buckets may hold messages that the index does not know yet
      */
     DelayRouting(
             ActiveMQServer server,
@@ -62,7 +64,8 @@ final class DelayRouting implements SendStep {
             DeliveryPlanner planner,
             long memoryBytes,
             InstantSource clock,
-            Runnable onUrgent) {
+            Runnable onUrgent,
+            BooleanSupplier isCounting) {
         this.server = server;
         this.destinations = destinations;
         this.buckets = buckets;
@@ -72,6 +75,7 @@ final class DelayRouting implements SendStep {
         this.memoryBytes = memoryBytes;
         this.clock = clock;
         this.onUrgent = onUrgent;
+        this.isCounting = isCounting;
     }
 
     /** Returns whether a message with the given due time can be held in memory. */
@@ -121,21 +125,22 @@ final class DelayRouting implements SendStep {
             MessageEncoding.update(message);
         }
         var queues = MessageRouter.queuesOf(context);
-        if ((isNear(due, now) && queues.stream().noneMatch(DelayRouting::isPaging))
+        var ids = queues.stream().map(Queue::getID).toList();
+        var behind = index.behindEarlier(ids, due, _ -> true);
+        if ((isNear(due, now)
+                        && behind.isEmpty()
+                        && !isCounting.getAsBoolean()
+                        && queues.stream().noneMatch(DelayRouting::isPaging))
                 || !queues.stream()
                         .allMatch(queue -> destinations.find(queue.getID()).isPresent())) {
             return;
         }
         var id = message.getMessageID();
-        var ticket = new DelayTicket(
-                id,
-                destinations.visibleId(message, id),
-                due,
-                0,
-                0,
-                queues.stream().map(Queue::getID).toList());
+        var ticket = new DelayTicket(id, destinations.visibleId(message, id), due, 0, 0, ids);
         var wake = planner.wakeTime(ticket, message);
-        var bucket = buckets.get(TimingWheel.place(wake, now));
+        var nearest = TimingWheel.place(wake, now);
+        var bucket = buckets.get(behind.filter(coarser -> wake == due && nearest.isFinerThan(coarser))
+                .orElse(nearest));
         ticket.attachTo(message);
         if (server.getMirrorController() != null) {
             MirrorIds.record(message, id);

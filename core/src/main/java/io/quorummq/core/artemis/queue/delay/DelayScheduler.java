@@ -3,14 +3,12 @@ package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.queue.delay.DurableCommit.StoreStoppedException;
 import io.quorummq.core.delay.DelayIndex;
-import io.quorummq.core.delay.TimingWheel;
 import io.quorummq.core.delay.TimingWheel.Bucket;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.thread.Threads;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.OptionalLong;
@@ -102,8 +100,7 @@ final class DelayScheduler implements AutoCloseable {
      *     notification of the messages that they commit
      */
     void start(Collection<BucketQueue> filled, BooleanSupplier arePrepared) {
-        var byTime = Comparator.comparing(BucketQueue::bucket, TimingWheel.byTime(clock.millis()));
-        counts.start(filled.stream().sorted(byTime).toList(), arePrepared);
+        counts.start(new StoredBucketOrder(planner, clock.millis()).sort(filled), arePrepared);
         started = true;
         schedule(0);
     }
@@ -223,10 +220,10 @@ final class DelayScheduler implements AutoCloseable {
     /** Runs one round and returns the pause before the next one, in milliseconds. */
     private long work() {
         openDue();
-        var moreIsDue = open.moveDue();
+        var moreIsDue = moveDue();
         open.retry();
         var moreToRead = open.read();
-        moreIsDue |= open.moveDue();
+        moreIsDue |= moveDue();
         var moreToDo = stepJobs();
         counts.verifyCounts(bucket -> open.contains(bucket) || cascading.contains(bucket));
         firstDue = open.firstDue();
@@ -234,6 +231,11 @@ final class DelayScheduler implements AutoCloseable {
             return 0;
         }
         return open.isEmpty() ? PAUSE_MILLIS_MAX : PAUSE_MILLIS;
+    }
+
+    private boolean moveDue() {
+        var cascade = cascades.peek();
+        return open.moveDue(cascade == null ? Long.MAX_VALUE : cascade.holdsBackFrom());
     }
 
     /**

@@ -250,7 +250,14 @@ final class DelayedMessageMover {
                     ticket.deliveries(),
                     ticket.firstReceived(),
                     plan.stay());
-            store(copyOf(original), rest, TimingWheel.nextBucket(planner.wakeTime(rest, original), now), tx);
+            var wake = planner.wakeTime(rest, original);
+            var nearest = TimingWheel.nextBucket(wake, now);
+            var behind = index.behindEarlier(
+                    plan.stay(),
+                    wake,
+                    bucket -> nearest.isFinerThan(bucket)
+                            && bucket.isFinerThan(waiting.bucket().bucket()));
+            store(copyOf(original), rest, behind.orElse(nearest), tx);
         }
         if (MirrorIds.isRecorded(original)) {
             mirrorRemovals(original, ticket, plan, tx);

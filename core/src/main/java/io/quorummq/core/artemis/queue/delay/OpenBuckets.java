@@ -6,6 +6,7 @@ import io.quorummq.core.delay.TimingWheel.Bucket;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -97,25 +98,33 @@ final class OpenBuckets implements AutoCloseable {
                 .anyMatch(bucket -> !bucket.isAtEnd() || bucket.firstDue().orElse(Long.MAX_VALUE) <= now);
     }
 
-    /** Moves due messages for a limited time, and returns whether more are due. */
-    boolean moveDue() {
+    /** Moves the due messages before the given time for a limited time, and returns whether more are due. */
+    boolean moveDue(long before) {
         var deadline = System.nanoTime() + MOVE_NANOS;
-        var isMoreDue = moveSome();
+        var isMoreDue = moveSome(before);
         while (isMoreDue && System.nanoTime() < deadline) {
-            isMoreDue = moveSome();
+            isMoreDue = moveSome(before);
         }
         return isMoreDue;
     }
 
-    private boolean moveSome() {
-        var now = clock.millis();
-        var batch = new ArrayList<BucketEntry>();
+    private boolean moveSome(long before) {
+        var until = Math.min(clock.millis(), before - 1);
         for (var bucket : open.values()) {
-            batch.addAll(bucket.due(now, BATCH_MESSAGES));
+            until = Math.min(until, bucket.holdsBackFrom() - 1);
         }
-        batch.sort(BucketEntry.BY_TIME);
-        for (var from = 0; from < batch.size(); from += BATCH_MESSAGES) {
-            move(batch.subList(from, Math.min(batch.size(), from + BATCH_MESSAGES)));
+        var batch = new ArrayList<BucketEntry>();
+        while (batch.size() < BATCH_MESSAGES) {
+            var earliest = open.values().stream()
+                    .filter(bucket -> bucket.firstDue().isPresent())
+                    .min(Comparator.comparing(BucketWindow::first, BucketEntry.BY_TIME));
+            if (earliest.isEmpty() || earliest.get().first().wake() > until) {
+                break;
+            }
+            batch.add(earliest.get().takeFirst());
+        }
+        if (!batch.isEmpty()) {
+            move(batch);
         }
         return !batch.isEmpty();
     }

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -128,6 +129,45 @@ final class DelayTest {
             engine.restart(() -> clock.advance(Duration.ofHours(1)));
 
             assertThat(receive(engine, 1101)).hasSize(1101).endsWith("near", "distant");
+        }
+    }
+
+    /** The first message is due earlier, but the second is sent when its own delay is short enough for a nearer place. */
+    @ParameterizedTest
+    @CsvSource({"PT10M, PT9M, PT1M", "PT10M, PT9M, PT90S", "PT3H, PT150M, PT31M", "P3D, PT60H, PT13H"})
+    void laterMessageWithShorterDelayDoesNotOvertakeAfterOutage(Duration first, Duration pause, Duration second) {
+        try (var engine = engine()) {
+            clock.advance(DAY.minusMillis(clock.millis() % DAY.toMillis())
+                    .plusHours(20)
+                    .plusMinutes(10));
+            engine.sendTo(ORDERS, "first", first);
+            clock.advance(pause);
+            engine.sendTo(ORDERS, "second", second);
+
+            engine.restart(() -> clock.advance(second.plusMinutes(1)));
+
+            assertThat(receive(engine, 2)).containsExactly("first", "second");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PT55M", "PT5H", "P2DT7H"})
+    void overdueBucketsAreDeliveredInOrderAfterOutageOfAnyLength(Duration outage) {
+        try (var engine = engine()) {
+            var messages = new ArrayList<NewMessage>();
+            for (var minutes : List.of(3, 20, 40, 50, 130, 200, 290, 1300, 2900, 20_000)) {
+                // A bucket with more messages than one move takes is followed by small ones.
+                messages.addAll(Collections.nCopies(
+                        minutes == 3 ? 1100 : 1, new NewMessage("m" + minutes, Duration.ofMinutes(minutes))));
+            }
+            TestEngine.now(engine.broker().send(engine.find(ORDERS), messages));
+
+            engine.restart(() -> clock.advance(outage));
+
+            var due = dueWithin(messages, outage);
+            assertThat(receive(engine, due))
+                    .containsExactlyElementsOf(
+                            messages.stream().limit(due).map(NewMessage::body).toList());
         }
     }
 

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.delay;
+
+import io.quorummq.core.delay.TimingWheel;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/**
+ * Orders the delay buckets that a previous leader left by the due times of their messages. A bucket's place in its
+ * ring does not tell that after a long outage, because the oldest buckets then look like the most distant ones.
+ */
+record StoredBucketOrder(DeliveryPlanner planner, long now) {
+    /** Returns fine buckets before coarse ones, and those of each ring with the earliest first. */
+    List<BucketQueue> sort(Collection<BucketQueue> buckets) {
+        var rings = byTime(buckets, now).stream()
+                .collect(
+                        Collectors.groupingBy(queue -> queue.bucket().ring(), LinkedHashMap::new, Collectors.toList()));
+        return rings.values().stream()
+                .flatMap(ring -> byTime(ring, oldestOfLast(ring)).stream())
+                .toList();
+    }
+
+    private static List<BucketQueue> byTime(Collection<BucketQueue> buckets, long time) {
+        return buckets.stream()
+                .sorted(Comparator.comparing(BucketQueue::bucket, TimingWheel.byTime(time)))
+                .toList();
+    }
+
+    /** Returns the oldest time among the overdue buckets at the ring's end. After a failover, it reads only one. */
+    private long oldestOfLast(List<BucketQueue> ring) {
+        var oldest = now;
+        for (var queue : ring.reversed()) {
+            var time = timeOf(queue).orElse(now);
+            if (time > now) {
+                break;
+            }
+            oldest = Math.min(oldest, time);
+        }
+        return oldest;
+    }
+
+    /** Returns the time of one of the first messages. A purge or a new retention changes the time of a message. */
+    private OptionalLong timeOf(BucketQueue queue) {
+        try (var reader = new BucketReader(queue, planner)) {
+            return reader.next().stream()
+                    .mapToLong(BucketEntry::wake)
+                    .filter(wake -> wake > 0 && queue.bucket().covers(wake))
+                    .findFirst();
+        } catch (IllegalStateException unreadable) {
+            return OptionalLong.empty(); // The scheduler reports this when it counts the bucket, and tries again.
+        }
+    }
+}

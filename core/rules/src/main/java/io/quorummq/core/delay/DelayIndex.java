@@ -187,9 +187,11 @@ public final class DelayIndex {
      * Returns the bucket in which a message cannot overtake the earlier messages of its queues, if they have any. That is the one for its time in the
      * coarsest ring with such a message, because after an outage the finer rings are emptied first.
      *
+     * @param now coarse buckets that are already being emptied by then do not count, or they would never be empty
      * @param allowed selects the buckets whose messages count
      */
-    public synchronized Optional<Bucket> behindEarlier(Collection<Long> queues, long due, Predicate<Bucket> allowed) {
+    public synchronized Optional<Bucket> behindEarlier(
+            Collection<Long> queues, long due, long now, Predicate<Bucket> allowed) {
         if (queues.stream().noneMatch(byQueue::containsKey)) {
             return Optional.empty();
         }
@@ -197,6 +199,7 @@ public final class DelayIndex {
                 .filter(entry ->
                         allowed.test(entry.getKey()) && entry.getValue().hasDueBy(queues, due))
                 .map(Map.Entry::getKey)
+                .filter(bucket -> bucket.isFine() || bucket.visitAt(due) > now)
                 .reduce((one, other) -> one.isFinerThan(other) ? other : one)
                 .map(earlier -> earlier.ring().at(due));
     }

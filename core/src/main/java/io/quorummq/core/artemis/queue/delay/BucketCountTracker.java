@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks which delay buckets (internal queues of delayed messages) need their messages counted: all of them after a
- * start, and later those for which the in-memory index disagrees with Artemis' counter. Not thread-safe, except for
- * {@link #areComplete} and {@link #areFinal}.
+ * start, and later those for which the in-memory index disagrees with Artemis' counter. Not thread-safe, except for {@link #areComplete}, {@link #wereComplete} and {@link #areFinal}.
  */
 final class BucketCountTracker {
     private static final Logger LOG = LoggerFactory.getLogger(BucketCountTracker.class);
@@ -43,6 +42,7 @@ final class BucketCountTracker {
     private long lastPatrol = System.nanoTime();
     private long hurriedUntil = System.nanoTime();
     private volatile boolean complete;
+    private volatile boolean wasComplete;
 
     BucketCountTracker(BucketRegistry buckets, DelayIndex index) {
         this.buckets = buckets;
@@ -80,6 +80,11 @@ final class BucketCountTracker {
         return complete && unverified.isEmpty();
     }
 
+    /** Returns whether the buckets of the previous leader have been counted, whatever is being recounted. */
+    boolean wereComplete() {
+        return wasComplete;
+    }
+
     boolean isUncounted(Bucket bucket) {
         return uncounted.stream().anyMatch(queue -> queue.bucket().equals(bucket));
     }
@@ -97,6 +102,9 @@ final class BucketCountTracker {
     Optional<BucketQueue> next() {
         var next = Optional.ofNullable(uncounted.poll());
         complete = next.isEmpty();
+        if (complete) {
+            wasComplete = true;
+        }
         return next;
     }
 

@@ -41,7 +41,9 @@ final class BucketWindow implements AutoCloseable {
 
     private boolean atEnd;
     private boolean wasRead;
-    private boolean isFull;
+
+    /** The time before which messages move although this bucket is still being read, because they fill the memory. */
+    private long fullUntil;
 
     /** The earliest due time that was read, apart from messages that no queue needs. */
     private long earliest = Long.MAX_VALUE;
@@ -89,8 +91,8 @@ final class BucketWindow implements AutoCloseable {
             readAgain();
         }
         do {
-            isFull = bytes >= bytesMax && !messages.isEmpty() && messages.last().wake() <= now;
-            if (isFull) {
+            if (bytes >= bytesMax && !messages.isEmpty() && messages.last().wake() <= now) {
+                fullUntil = Math.max(fullUntil, messages.last().wake() + 1);
                 return; // More messages are due than fit in memory, so those already read must be moved first.
             }
             for (var waiting : reader.next()) {
@@ -164,8 +166,7 @@ final class BucketWindow implements AutoCloseable {
     long holdsBackFrom() {
         return wasRead || earliest == Long.MAX_VALUE
                 ? Long.MAX_VALUE
-                : queue.bucket().spanStart(earliest)
-                        + (isFull ? queue.bucket().ring().width().toMillis() : 0);
+                : Math.max(queue.bucket().spanStart(earliest), fullUntil);
     }
 
     /** Records that the message has left this bucket. */

@@ -69,7 +69,7 @@ public final class DelayEngine implements SendStep.Provider {
                 memoryBytes,
                 clock,
                 scheduler::wake,
-                () -> !hasCounted() && buckets.exist());
+                () -> !scheduler.hasCountedOnce() && buckets.exist());
     }
 
     @Override

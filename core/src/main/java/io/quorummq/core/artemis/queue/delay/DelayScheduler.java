@@ -105,6 +105,10 @@ final class DelayScheduler implements AutoCloseable {
         schedule(0);
     }
 
+    boolean hasCountedOnce() {
+        return counts.wereComplete();
+    }
+
     boolean hasFinalCounts() {
         return counts.areFinal();
     }

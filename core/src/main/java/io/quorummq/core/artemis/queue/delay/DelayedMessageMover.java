@@ -250,18 +250,26 @@ final class DelayedMessageMover {
                     ticket.deliveries(),
                     ticket.firstReceived(),
                     plan.stay());
-            var wake = planner.wakeTime(rest, original);
-            var nearest = TimingWheel.nextBucket(wake, now);
-            var behind = index.behindEarlier(
-                    plan.stay(),
-                    wake,
-                    bucket -> nearest.isFinerThan(bucket)
-                            && bucket.isFinerThan(waiting.bucket().bucket()));
-            store(copyOf(original), rest, behind.orElse(nearest), tx);
+            store(copyOf(original), rest, nextBucket(waiting, rest, now), tx);
         }
         if (MirrorIds.isRecorded(original)) {
             mirrorRemovals(original, ticket, plan, tx);
         }
+    }
+
+    /** A message that has only lost one of its queues stays behind the earlier messages of its bucket. */
+    private Bucket nextBucket(BucketEntry waiting, DelayTicket rest, long now) {
+        var source = waiting.bucket().bucket();
+        var wake = planner.wakeTime(rest, waiting.ref().getMessage());
+        if (rest.queues().size() < waiting.ticket().queues().size()
+                && source.covers(wake)
+                && source.visitAt(wake) > now) {
+            return source;
+        }
+        var nearest = TimingWheel.nextBucket(wake, now);
+        return index.behindEarlier(
+                        rest.queues(), wake, now, bucket -> nearest.isFinerThan(bucket) && bucket.isFinerThan(source))
+                .orElse(nearest);
     }
 
     /** Acknowledges the message at the mirrors for each queue that will never get it. */

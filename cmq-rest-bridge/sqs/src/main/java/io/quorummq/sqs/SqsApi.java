@@ -16,6 +16,7 @@ import io.quorummq.rest.request.RequestRouter;
 import io.quorummq.rest.transport.CmqEndPoint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -96,7 +97,8 @@ public final class SqsApi implements ForeignApi {
         var headers = request.getHeaders();
         var action = actionOf(headers.get(TARGET));
         var scope = authenticator.verify(request, body, address);
-        var parameters = new HashMap<>(action.routing().apply(SqsInput.parse(body)));
+        var input = SqsInput.parse(body);
+        var parameters = new HashMap<>(action.routing().apply(input));
         parameters.put(SqsCall.REQUEST, new String(body, StandardCharsets.UTF_8));
         parameters.put(SqsCall.REQUEST_ID, Long.toHexString(id));
         parameters.put("SecretId", scope.accessKey());
@@ -105,7 +107,7 @@ public final class SqsApi implements ForeignApi {
         var isSecure =
                 request.getConnectionMetaData().isSecure() || headers.contains(HttpHeader.X_FORWARDED_PROTO, "https");
         new SqsNames((isSecure ? "https://" : "http://") + host, scope.region()).addTo(parameters);
-        return new AuthenticatedRequest(id, 0, action.name(), parameters, host);
+        return new AuthenticatedRequest(id, 0, action.name(), parameters, host, Duration.ZERO, false, input);
     }
 
     private static SqsAction actionOf(String target) {

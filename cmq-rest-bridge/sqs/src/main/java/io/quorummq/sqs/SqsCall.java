@@ -22,8 +22,10 @@ record SqsCall(CmqQueueService queues, SqsInput input, RequestParams params, Cal
     static final String REQUEST_ID = "SqsRequestId";
 
     static SqsCall of(CmqQueueService queues, RequestParams params, Caller caller) {
-        return new SqsCall(
-                queues, SqsInput.parse(params.required(REQUEST).getBytes(StandardCharsets.UTF_8)), params, caller);
+        var json = params.required(REQUEST);
+        var input =
+                params.parsed(SqsInput.class).orElseGet(() -> SqsInput.parse(json.getBytes(StandardCharsets.UTF_8)));
+        return new SqsCall(queues, input, params, caller);
     }
 
     QueueName queueName() {

@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The named parameters of one request. Every getter rejects an invalid value with the CMQ error that names the
@@ -28,6 +29,7 @@ public final class RequestParams {
     private final Map<String, String> values;
     private final Optional<Page.Window> window;
     private final Consumer<String> onRead;
+    private final @Nullable Object parsed;
 
     /**
      * Wraps the given parameters.
@@ -40,10 +42,15 @@ public final class RequestParams {
 
     /** Wraps the parameters of a request that may have a {@linkplain #window() window}. */
     public RequestParams(Map<String, String> values, Optional<Page.Window> window) {
-        this(values, window, name -> {});
+        this(values, window, name -> {}, null);
     }
 
-    private RequestParams(Map<String, String> values, Optional<Page.Window> window, Consumer<String> onRead) {
+    private RequestParams(
+            Map<String, String> values,
+            Optional<Page.Window> window,
+            Consumer<String> onRead,
+            @Nullable Object parsed) {
+        this.parsed = parsed;
         this.values = values;
         this.window = window;
         this.onRead = onRead;
@@ -51,12 +58,21 @@ public final class RequestParams {
 
     /** Returns the same parameters, which report the name of each one whose value is read. */
     public RequestParams reportingReadsTo(Consumer<String> listener) {
-        return new RequestParams(values, window, listener);
+        return new RequestParams(values, window, listener, parsed);
+    }
+
+    public RequestParams withParsed(@Nullable Object body) {
+        return new RequestParams(values, window, onRead, body);
+    }
+
+    /** Returns the body as its protocol has parsed it, if this node has received the request, so that it need not be parsed again. */
+    public <T> Optional<T> parsed(Class<T> type) {
+        return Optional.ofNullable(type.cast(parsed));
     }
 
     /** Returns the parameters that an action derives from these. Their reads are reported to the same listener. */
     public RequestParams derived(Map<String, String> others) {
-        return new RequestParams(others, Optional.empty(), onRead);
+        return new RequestParams(others, Optional.empty(), onRead, null);
     }
 
     /**

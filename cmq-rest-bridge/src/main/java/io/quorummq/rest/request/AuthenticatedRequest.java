@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request whose signature was verified by the node that received it, with everything needed to execute it and
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * @param host the host that the caller connected to, as stated by the caller
  * @param waited how long the request has waited for a leader
  * @param isFromShard whether a shard of a spread tenant sent the request on the caller's behalf
+ * @param parsed see {@link RequestParams#parsed}; it is not forwarded
  */
 public record AuthenticatedRequest(
         long id,
@@ -42,7 +44,8 @@ public record AuthenticatedRequest(
         Map<String, String> parameters,
         String host,
         Duration waited,
-        boolean isFromShard) {
+        boolean isFromShard,
+        @Nullable Object parsed) {
     /** The version of a client's request. Release 0.5.0 also sends the versions 2 and 3, which mean the same. */
     private static final byte FROM_CLIENT = 1;
 
@@ -78,11 +81,22 @@ public record AuthenticatedRequest(
         this(id, clientRequestId, action, parameters, host, waited, false);
     }
 
+    public AuthenticatedRequest(
+            long id,
+            long clientRequestId,
+            String action,
+            Map<String, String> parameters,
+            String host,
+            Duration waited,
+            boolean isFromShard) {
+        this(id, clientRequestId, action, parameters, host, waited, isFromShard, null);
+    }
+
     /** Returns the parameters as actions read them. */
     RequestParams params() {
         var window = isFromShard ? parameters.get(WINDOW) : null;
         if (window == null) {
-            return new RequestParams(parameters);
+            return new RequestParams(parameters).withParsed(parsed);
         }
         var numbers =
                 Stream.of(window.split(",", -1)).mapToInt(Integer::parseInt).toArray();
@@ -94,7 +108,7 @@ public record AuthenticatedRequest(
         var address = client.remoteAddress();
         var more = new HashMap<>(parameters);
         more.put(CLIENT_HOST, address.substring(0, Math.max(0, address.lastIndexOf(':'))));
-        return new AuthenticatedRequest(id, clientRequestId, action, more, host, waited, isFromShard);
+        return new AuthenticatedRequest(id, clientRequestId, action, more, host, waited, isFromShard, parsed);
     }
 
     String clientHost() {

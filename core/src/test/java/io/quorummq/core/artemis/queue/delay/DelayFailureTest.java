@@ -17,7 +17,9 @@ import jakarta.jms.Session;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.RoutingContext;
@@ -101,6 +103,36 @@ final class DelayFailureTest {
                     .hasSize(filling + 5)
                     .endsWith("late 1", "late 2", "late 3", "late 4", "late 5");
             assertThat(engine.counts(OTHER).delayed()).isZero();
+        }
+    }
+
+    @Test
+    void bucketWithTwoRoundsThatExceedsTheMemoryIsEmptied() {
+        var settings = EngineSettings.of(Map.of("delayed-bytes-max", Integer.toString(4 << 20)));
+        try (var engine = TestEngine.with(home, "", settings, clock)) {
+            engine.create();
+            engine.create(OTHER, QueueAttributes.DEFAULT);
+            engine.sendTo(OTHER, "stuck", Duration.ofMinutes(10));
+            engine.server()
+                    .getAddressSettingsRepository()
+                    .addMatch(
+                            OTHER,
+                            new AddressSettings()
+                                    .setAddressFullMessagePolicy(AddressFullMessagePolicy.FAIL)
+                                    .setMaxSizeBytes(20_000));
+            while (!gate(engine, OTHER).getPagingStore().isFull()) {
+                engine.sendTo(OTHER, "x".repeat(4000), Duration.ZERO);
+            }
+            clock.advance(Duration.ofHours(1));
+            var batch = Collections.nCopies(250, new NewMessage("x".repeat(4000), Duration.ofMinutes(40)));
+            for (var i = 0; i < 12; i++) {
+                TestEngine.now(engine.broker().send(engine.orders(), batch));
+            }
+
+            engine.restart(() -> clock.advance(Duration.ofHours(1)));
+
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> engine.counts(ORDERS).active() == 12L * batch.size());
         }
     }
 

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.message;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -80,32 +81,15 @@ public final class BareSections {
             return true; // The positions in a copy differ.
         }
         var body = AMQPMessageBrokerAccessor.getRemainingBodyPosition(message);
-        var end = body < 0 ? sent.limit() : body;
-        var initials = 0L; // A shift uses the low six bits of a character.
+        var head = new byte[body < 0 ? sent.limit() : body];
+        sent.duplicate().rewind().get(head);
+        var text = new String(head, StandardCharsets.ISO_8859_1);
         for (var name : names) {
-            initials |= 1L << name.charAt(0);
-        }
-        for (var at = 0; at < end; at++) {
-            var first = sent.get(at);
-            if ((initials & (1L << first)) == 0) {
-                continue;
-            }
-            for (var name : names) {
-                if (first == name.charAt(0) && at + name.length() <= end && hasAt(sent, at, name)) {
-                    return true;
-                }
+            if (text.contains(name)) {
+                return true;
             }
         }
         return false;
-    }
-
-    private static boolean hasAt(ReadableBuffer bytes, int at, String text) {
-        for (var i = 1; i < text.length(); i++) {
-            if (bytes.get(at + i) != text.charAt(i)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static ByteBuffer bytesOf(AMQPStandardMessage message) {

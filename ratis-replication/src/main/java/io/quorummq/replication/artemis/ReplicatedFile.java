@@ -183,10 +183,28 @@ final class ReplicatedFile implements SequentialFile {
     @Override
     public void blockingWriteDirect(ByteBuffer bytes, boolean sync, boolean releaseBuffer) throws IOException {
         if (directory.isJournal()) {
-            writeInChunks(bytes);
+            writeWithoutPadding(bytes);
         } else {
             writeDirect(bytes, sync);
         }
+    }
+
+    /** Compaction pads each file to its full size, although most hold a few records. Those zeros stay out of the log. */
+    private void writeWithoutPadding(ByteBuffer bytes) throws IOException {
+        var size = bytes.remaining();
+        if (position() > 0 || size < requireOpen().length()) {
+            writeInChunks(bytes);
+            return;
+        }
+        var used = size;
+        while (used >= Long.BYTES && bytes.getLong(bytes.position() + used - Long.BYTES) == 0) {
+            used -= Long.BYTES;
+        }
+        fill(size);
+        // The next engine reads only the written part, and the number that ends a record or header can end with zeros.
+        writeInChunks(bytes.slice(bytes.position(), Math.min(size, used + Long.BYTES)));
+        position(size);
+        bytes.position(bytes.limit());
     }
 
     /**

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
 import org.junit.jupiter.api.AfterEach;
@@ -77,6 +78,30 @@ final class CompactionTest {
             assertThat(kept.compactCount).isEqualTo((short) 1);
             assertThat(kept.data).isEqualTo(body(kept.id));
         });
+    }
+
+    /** A record ends with its size, which is 512 here and so ends with a zero. */
+    @Test
+    void paddingOfCompactedFilesStaysOutOfTheLog() throws Exception {
+        for (var id = 0; id < RECORDS; id++) {
+            journal.appendDeleteRecord(id, true);
+        }
+        var logged = new AtomicLong();
+        log.onCommit(entry -> logged.addAndGet(entry.encode().remaining()));
+        var last = new byte[512 - JournalImpl.SIZE_ADD_RECORD - 1];
+        journal.appendAddRecord(RECORDS, (byte) 1, last, true);
+
+        compact().join();
+        journal.stop();
+        log.files().sync();
+
+        assertThat(logged.get()).isLessThan(FILE_BYTES / 100);
+        journal = startedJournal();
+        var records = new ArrayList<RecordInfo>();
+        journal.load(records, new ArrayList<>(), null);
+        assertThat(records)
+                .singleElement()
+                .satisfies(kept -> assertThat(kept.data).isEqualTo(last));
     }
 
     private CompletableFuture<Void> compact() {

@@ -35,7 +35,11 @@ final class SendActions {
         requestId = call.params().all().getOrDefault(SqsCall.REQUEST_ID, "");
     }
 
-    private record Entry(SqsMessage message, Duration delay) {}
+    private record Entry(SqsMessage message, int bytes, Duration delay) {
+        Entry(SqsMessage message, Duration delay) {
+            this(message, message.size(), delay);
+        }
+    }
 
     static CompletionStage<Reply> single(SqsCall call) {
         var send = new SendActions(call);
@@ -47,9 +51,7 @@ final class SendActions {
         var send = new SendActions(call);
         var batch = new Batch(call.input());
         var entries = batch.each(batch.items(), send::read);
-        var bytes = entries.stream()
-                .mapToLong(item -> item.value().message().size())
-                .sum();
+        var bytes = entries.stream().mapToLong(item -> item.value().bytes()).sum();
         if (bytes > BYTES_MAX) {
             throw SqsError.BATCH_REQUEST_TOO_LONG.because("bytes of all messages", bytes, "at most " + BYTES_MAX);
         }
@@ -120,14 +122,16 @@ final class SendActions {
     }
 
     static boolean isXml(String text) {
-        for (var i = 0; i < text.length(); ) {
-            var c = text.codePointAt(i);
-            if (c < ' '
-                    ? c != '\t' && c != '\n' && c != '\r'
-                    : (c >= 0xD800 && c < 0xE000) || c == 0xFFFE || c == 0xFFFF) {
+        for (var i = 0; i < text.length(); i++) {
+            var c = text.charAt(i);
+            if (c >= ' ' && c < Character.MIN_SURROGATE) {
+                continue;
+            }
+            if (Character.isSupplementaryCodePoint(text.codePointAt(i))) {
+                i++;
+            } else if (c < ' ' ? c != '\t' && c != '\n' && c != '\r' : Character.isSurrogate(c) || c >= 0xFFFE) {
                 return false;
             }
-            i += Character.charCount(c);
         }
         return true;
     }
@@ -135,7 +139,7 @@ final class SendActions {
     private SqsMessage accept(Entry entry) {
         var message = entry.message();
         var attributes = queue.queue().attributes();
-        queue.limits().checkMessageBytes(message.size(), attributes.maxMessageBytes());
+        queue.limits().checkMessageBytes(entry.bytes(), attributes.maxMessageBytes());
         accepted.add(
                 message.toStored(entry.delay(), QueueAttribute.ORDERED_GROUPS.isOn(attributes)),
                 Optional.ofNullable(message.system().get(SqsMessage.DEDUPLICATION))

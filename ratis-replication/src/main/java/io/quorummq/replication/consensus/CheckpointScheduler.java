@@ -67,7 +67,9 @@ final class CheckpointScheduler {
         if (store.filter(Store::redoing).isPresent()) {
             return false; // The request would do nothing, and only reset the counts.
         }
-        if (checkpoints.bytesSince() >= settings.checkpointLogBytes()
+        // A deferred checkpoint begins earlier, so that a restart replays no more.
+        var thirds = store.filter(Store::defersCheckpoints).isPresent() ? 2 : 3;
+        if (checkpoints.bytesSince() * 3 / thirds >= settings.checkpointLogBytes()
                 || givesSpaceBack(store.map(Store::deletedBytes).orElse(0L))) {
             return true;
         }

@@ -10,7 +10,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Flushes growing files in small steps. A checkpoint or the operating system would otherwise flush tens of megabytes at
- * once, and the next fsync of the Raft log would wait behind them. Durability does not depend on this class, whose
+ * once, and the next fsync of the Raft log would wait behind them. It pauses while files are {@linkplain FileLifetimes short-lived}.
+ * Durability does not depend on this class, whose
  * methods are called on the apply thread.
  */
 final class Writeback {
@@ -18,6 +19,7 @@ final class Writeback {
     static final long PERIOD_MILLIS = 100;
 
     private final DataFiles data;
+    private final FileLifetimes lifetimes;
     private final Map<FileId, Long> unflushedBytes = new HashMap<>();
     private final Set<FileId> grown = new HashSet<>();
 
@@ -27,18 +29,25 @@ final class Writeback {
     private long periodBegan;
     private volatile boolean isFlushing;
 
-    Writeback(DataFiles data) {
+    Writeback(DataFiles data, FileLifetimes lifetimes) {
+        this.lifetimes = lifetimes;
         this.data = data;
     }
 
+    void created(FileId file) {
+        lifetimes.created(file);
+    }
+
     void written(FileId file, long bytes) {
-        if (unflushedBytes.merge(file, bytes, Long::sum) >= STEP_BYTES) {
+        lifetimes.written(bytes);
+        if (!lifetimes.areShort() && unflushedBytes.merge(file, bytes, Long::sum) >= STEP_BYTES) {
             unflushedBytes.remove(file);
             grown.add(file);
         }
     }
 
-    void deleted(FileId file) {
+    void deleted(FileId file, long bytes) {
+        lifetimes.deleted(file, bytes);
         unflushedBytes.remove(file);
         grown.remove(file);
         due.remove(file);

@@ -67,9 +67,7 @@ final class CheckpointScheduler {
         if (store.filter(Store::redoing).isPresent()) {
             return false; // The request would do nothing, and only reset the counts.
         }
-        // A deferred checkpoint begins earlier, so that a restart replays no more.
-        var thirds = store.filter(Store::defersCheckpoints).isPresent() ? 2 : 3;
-        if (checkpoints.bytesSince() * 3 / thirds >= settings.checkpointLogBytes()
+        if (checkpoints.bytesSince() >= settings.checkpointLogBytes()
                 || givesSpaceBack(store.map(Store::deletedBytes).orElse(0L))) {
             return true;
         }

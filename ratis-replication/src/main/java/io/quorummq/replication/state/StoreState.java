@@ -13,13 +13,11 @@ import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,9 +31,6 @@ public final class StoreState implements ReplicatedState, Replica {
     private static final Logger LOG = LoggerFactory.getLogger(StoreState.class);
 
     private static final long CLOSE_SECONDS_MAX = 30;
-    private static final Duration DEFERRAL_STEP = Duration.ofMillis(200);
-    private static final int DEFERRAL_STEPS_MAX = 25;
-    private static final int IDLE_STEPS_MAX = 4;
 
     private final Disk disk;
     private final StoreSettings settings;
@@ -187,23 +182,7 @@ public final class StoreState implements ReplicatedState, Replica {
         return CompletableFuture.supplyAsync(() -> finish(now, checkpoint), now.background);
     }
 
-    /** Stops waiting when the writes do, because a checkpoint may be needed to free disk space. */
-    private static void defer(Checkpoint checkpoint) {
-        var before = Long.MAX_VALUE;
-        var idleSteps = 0;
-        for (var step = 0; step < DEFERRAL_STEPS_MAX; step++) {
-            var left = checkpoint.bytesToAwait();
-            idleSteps = left == before ? idleSteps + 1 : 0;
-            if (left == 0 || idleSteps == IDLE_STEPS_MAX) {
-                return;
-            }
-            before = left;
-            LockSupport.parkNanos(DEFERRAL_STEP.toNanos());
-        }
-    }
-
     private static LogPosition finish(OpenStore opened, Checkpoint checkpoint) {
-        defer(checkpoint);
         while (checkpoint.step()) {
             if (opened.background.isShutdown()) {
                 checkpoint.cancel();

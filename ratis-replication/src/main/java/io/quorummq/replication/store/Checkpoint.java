@@ -15,32 +15,16 @@ public final class Checkpoint {
     private final Store store;
     private final Manifest manifest;
     private final ChangedFiles.Change change;
-    private final FileLifetimes lifetimes;
-    private final long deferredUntil;
     private final Deque<Step> steps = new ArrayDeque<>();
     private boolean durable;
 
-    Checkpoint(
-            Store store,
-            Manifest manifest,
-            ChangedFiles.Change change,
-            DataFiles data,
-            Disk disk,
-            FileLifetimes lifetimes) {
-        this.lifetimes = lifetimes;
-        this.deferredUntil = lifetimes.checkpointBegins();
+    Checkpoint(Store store, Manifest manifest, ChangedFiles.Change change, DataFiles data, Disk disk) {
         this.store = store;
         this.manifest = manifest;
         this.change = change;
         var manifests = new ManifestFiles(disk);
         for (var file : change.written()) {
-            steps.add(() -> {
-                // The deletion is in the durable log, so every replay from this checkpoint deletes the file before
-                // anything reads it.
-                if (store.table().has(file)) {
-                    data.fsync(file);
-                }
-            });
+            steps.add(() -> data.fsync(file));
         }
         if (change.directory()) {
             steps.add(() -> disk.fsyncDirectory(DataFiles.DIRECTORY));
@@ -58,11 +42,6 @@ public final class Checkpoint {
     /** Returns the position of the entry whose state the checkpoint holds. */
     public LogPosition position() {
         return manifest.position();
-    }
-
-    /** Returns how many more bytes should be applied before the first step, so that short-lived files are deleted instead of written to the disk. */
-    public long bytesToAwait() {
-        return Math.max(0, deferredUntil - lifetimes.total());
     }
 
     /**

@@ -102,7 +102,6 @@ public final class FileTable {
         }
         data.create(file);
         changed.created(file);
-        writeback.created(file);
         put(new StoredFile(new FileImage(file, name, 0, 0, new int[0]), data, blockSums));
         nextId = file.next();
     }
@@ -182,7 +181,7 @@ public final class FileTable {
         file.delete();
         files.remove(file.id());
         changed.deleted(file.id(), file.zeroFrom());
-        writeback.deleted(file.id(), file.zeroFrom());
+        writeback.deleted(file.id());
     }
 
     private @Nullable StoredFile target(FileId file, long from, long to) {

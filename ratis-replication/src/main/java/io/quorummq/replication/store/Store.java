@@ -34,7 +34,6 @@ public final class Store implements AutoCloseable {
     private final FileTable table;
     private final int blockBytes;
     private final ChangedFiles changed = new ChangedFiles();
-    private final FileLifetimes lifetimes = new FileLifetimes();
     private final List<DamageException> damagedManifests;
     private final Object unlinks = new Object();
     private final Set<FileId> heldDeleted = new LinkedHashSet<>();
@@ -67,7 +66,7 @@ public final class Store implements AutoCloseable {
                 List.of()));
         data = new DataFiles(disk, DataFiles.DIRECTORY, settings.openFilesMax());
         blockBytes = start.blockBytes();
-        writeback = new Writeback(data, lifetimes);
+        writeback = new Writeback(data);
         table = new FileTable(start.nextId(), start.files(), data, new BlockChecksums(blockBytes), changed, writeback);
         fence = start.fence();
         clockMillis = start.clockMillis();
@@ -212,11 +211,6 @@ public final class Store implements AutoCloseable {
         return changed.deletedBytes();
     }
 
-    /** Returns whether checkpoints wait for half as many bytes as they cover, because most files are deleted by then. */
-    public boolean defersCheckpoints() {
-        return lifetimes.areShort();
-    }
-
     /** Returns the names, ids and lengths of the files as of the last applied entry. */
     public FileTable table() {
         return table;
@@ -274,8 +268,7 @@ public final class Store implements AutoCloseable {
         if (applied.index() < 0) {
             throw new IllegalStateException("cannot take a checkpoint: no Raft log entry has been applied yet");
         }
-
-        var checkpoint = new Checkpoint(this, freeze(), changed.take(), data, disk, lifetimes);
+        var checkpoint = new Checkpoint(this, freeze(), changed.take(), data, disk);
         running = checkpoint;
         return checkpoint;
     }

@@ -10,8 +10,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Flushes growing files in small steps. A checkpoint or the operating system would otherwise flush tens of megabytes at
- * once, and the next fsync of the Raft log would wait behind them. It pauses while files are {@linkplain FileLifetimes short-lived}.
- * Durability does not depend on this class, whose
+ * once, and the next fsync of the Raft log would wait behind them. Durability does not depend on this class, whose
  * methods are called on the apply thread.
  */
 final class Writeback {
@@ -19,7 +18,6 @@ final class Writeback {
     static final long PERIOD_MILLIS = 100;
 
     private final DataFiles data;
-    private final FileLifetimes lifetimes;
     private final Map<FileId, Long> unflushedBytes = new HashMap<>();
     private final Set<FileId> grown = new HashSet<>();
 
@@ -29,25 +27,18 @@ final class Writeback {
     private long periodBegan;
     private volatile boolean isFlushing;
 
-    Writeback(DataFiles data, FileLifetimes lifetimes) {
-        this.lifetimes = lifetimes;
+    Writeback(DataFiles data) {
         this.data = data;
     }
 
-    void created(FileId file) {
-        lifetimes.created(file);
-    }
-
     void written(FileId file, long bytes) {
-        lifetimes.written(bytes);
-        if (!lifetimes.areShort() && unflushedBytes.merge(file, bytes, Long::sum) >= STEP_BYTES) {
+        if (unflushedBytes.merge(file, bytes, Long::sum) >= STEP_BYTES) {
             unflushedBytes.remove(file);
             grown.add(file);
         }
     }
 
-    void deleted(FileId file, long bytes) {
-        lifetimes.deleted(file, bytes);
+    void deleted(FileId file) {
         unflushedBytes.remove(file);
         grown.remove(file);
         due.remove(file);

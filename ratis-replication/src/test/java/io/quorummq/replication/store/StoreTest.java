@@ -239,37 +239,6 @@ final class StoreTest {
     }
 
     @Test
-    void checkpointLeavesOutFileThatIsDeletedMeanwhileAndReplayDeletesIt() {
-        var synced = new ArrayList<String>();
-        disk.onSync(synced::add);
-        apply(
-                1,
-                new Entry(
-                        1,
-                        1,
-                        0,
-                        List.of(
-                                create(FIRST, "a"),
-                                create(SECOND, "b"),
-                                write(FIRST, 0, "gone"),
-                                write(SECOND, 0, "kept"))));
-        var checkpoint = store.checkpoint();
-        var later = new Entry(1, 2, 0, List.of(write(FIRST, 1, "x"), new FileOperation.Delete(FIRST)));
-        apply(1, later);
-
-        checkpoint.finish();
-
-        assertThat(synced).contains("data/" + SECOND).doesNotContain("data/" + FIRST);
-        var restarted = Store.open(disk.afterPowerCut(new SplittableRandom(1)), SETTINGS);
-        restarted.recover(1);
-        restarted.apply(new LogPosition(1, 1), later);
-        assertThat(restarted.tableHash().get()).isEqualTo(store.tableHash().get());
-        var bytes = ByteBuffer.allocate(4);
-        restarted.read(SECOND, 0, bytes);
-        assertThat(bytes.array()).asString(UTF_8).isEqualTo("kept");
-    }
-
-    @Test
     void checkpointReportsFailedWriteback() {
         applyInPeriod(1, create(FIRST, "a"), write(FIRST, 0, "x".repeat(Writeback.STEP_BYTES)));
         disk.failAt(disk.steps() + 1, "Input/output error");

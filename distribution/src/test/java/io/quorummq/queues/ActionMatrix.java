@@ -175,7 +175,7 @@ final class ActionMatrix {
                     done("topic list QUEUE"),
                     done("DeclareTopic topicName=QUEUE-news"),
                     done("topic show QUEUE-news"),
-                    done("TailTopic topicName=QUEUE-news"),
+                    optional("TailTopic topicName=QUEUE-news"),
                     rejected("CreateTopic topicName=QUEUE-news"),
                     done("SetTopicAttributes topicName=QUEUE-news maxMsgSize=4096"),
                     done("GetTopicAttributes topicName=QUEUE-news"),

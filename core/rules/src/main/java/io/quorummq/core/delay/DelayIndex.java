@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,16 +187,14 @@ public final class DelayIndex {
      * coarsest ring with such a message, because after an outage the finer rings are emptied first.
      *
      * @param now coarse buckets that are already being emptied by then do not count, or they would never be empty
-     * @param allowed selects the buckets whose messages count
+     *
      */
-    public synchronized Optional<Bucket> behindEarlier(
-            Collection<Long> queues, long due, long now, Predicate<Bucket> allowed) {
+    public synchronized Optional<Bucket> behindEarlier(Collection<Long> queues, long due, long now) {
         if (queues.stream().noneMatch(byQueue::containsKey)) {
             return Optional.empty();
         }
         return buckets.entrySet().stream()
-                .filter(entry ->
-                        allowed.test(entry.getKey()) && entry.getValue().hasDueBy(queues, due))
+                .filter(entry -> entry.getValue().hasDueBy(queues, due))
                 .map(Map.Entry::getKey)
                 .filter(bucket -> bucket.isFine() || bucket.visitAt(due) > now)
                 .reduce((one, other) -> one.isFinerThan(other) ? other : one)

@@ -23,6 +23,9 @@ public final class TimingWheel {
 
     private static final List<Ring> RINGS = List.of(MINUTES, HOURS, DAYS);
 
+    /** The rings whose messages move to another ring, the coarsest first. */
+    public static final List<Ring> COARSE_RINGS = List.of(DAYS, HOURS);
+
     private TimingWheel() {}
 
     /**
@@ -46,6 +49,11 @@ public final class TimingWheel {
             return ring.name + "." + number;
         }
 
+        /** Returns the ring to which the messages of this coarse bucket move. */
+        public Ring finerRing() {
+            return RINGS.get(RINGS.indexOf(ring) - 1);
+        }
+
         /** Returns whether the time lies in this bucket's span, in any round. */
         public boolean covers(long time) {
             return equals(ring.at(time));
@@ -54,6 +62,13 @@ public final class TimingWheel {
         /** Returns the start of the ring's span in which the time lies. */
         public long spanStart(long time) {
             return time - Math.floorMod(time, ring.width.toMillis());
+        }
+
+        /** Returns the given bucket for a message that leaves this one, but one ring finer at most, so that it passes no other. */
+        public Bucket towards(Bucket target, long due) {
+            return !isFine() && target.isFinerThan(finerRing().at(due))
+                    ? finerRing().at(due)
+                    : target;
         }
 
         /** Returns whether this bucket's span is shorter than the other's. */

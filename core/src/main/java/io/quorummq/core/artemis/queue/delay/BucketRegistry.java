@@ -62,8 +62,8 @@ public final class BucketRegistry {
                         + " is expected to be a delay bucket, but is not: the name is reserved for an internal queue of delayed messages");
     }
 
-    /** Opens and returns all bucket queues after the engine has loaded. */
-    List<BucketQueue> open() throws Exception {
+    /** Opens all bucket queues after the engine has loaded. */
+    void open() throws Exception {
         var names = server.getPostOffice()
                 .getAllBindings()
                 .map(Binding::getUniqueName)
@@ -74,7 +74,6 @@ public final class BucketRegistry {
                 opened(queue);
             }
         }
-        return all();
     }
 
     /** Returns whether there is any bucket, even before they are opened. The search is cached, because every queue asks. */

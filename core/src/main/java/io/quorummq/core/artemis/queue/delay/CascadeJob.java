@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.delay.DelayIndex;
-import io.quorummq.core.delay.TimingWheel;
 import io.quorummq.core.delay.TimingWheel.Bucket;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -32,6 +31,7 @@ final class CascadeJob implements DelayJob {
     private final List<BucketEntry> late = new ArrayList<>();
     private long batchBytes;
     private long lateBytes;
+    private boolean delivers = true;
     private long firstLate = Long.MAX_VALUE;
     private long left = Long.MAX_VALUE;
     private long stuck = Long.MAX_VALUE;
@@ -54,6 +54,12 @@ final class CascadeJob implements DelayJob {
         if (census == null) {
             index.beginScan(queue.bucket());
         }
+    }
+
+    /** Makes overdue messages join those that the previous leader has already moved to finer buckets. */
+    CascadeJob withoutDeliveries() {
+        delivers = false;
+        return this;
     }
 
     Bucket bucket() {
@@ -111,7 +117,7 @@ final class CascadeJob implements DelayJob {
             census.count(waiting);
         }
         var now = clock.millis();
-        if (waiting.wake() <= now) {
+        if (delivers && waiting.wake() <= now) {
             late.add(waiting);
             if (waiting.wake() > 0) {
                 firstLate = Math.min(firstLate, waiting.wake());
@@ -120,7 +126,7 @@ final class CascadeJob implements DelayJob {
             if (lateBytes > lateBytesMax) {
                 moveLate();
             }
-        } else if (TimingWheel.nextBucket(waiting.wake(), now).equals(queue.bucket())) {
+        } else if (bucket().covers(waiting.wake()) && bucket().visitAt(waiting.wake()) > now) {
             left = Math.min(left, waiting.wake());
         } else {
             batch.add(waiting);
@@ -148,7 +154,7 @@ final class CascadeJob implements DelayJob {
 
     private void move(List<BucketEntry> messages) {
         if (!messages.isEmpty()) {
-            for (var failed : mover.move(List.copyOf(messages))) {
+            for (var failed : mover.move(List.copyOf(messages), delivers)) {
                 stuck = Math.min(stuck, failed.wake());
             }
         }

@@ -81,7 +81,8 @@ public final class DelayEngine implements SendStep.Provider {
     @Override
     public void start() {
         try {
-            scheduler.start(buckets.open(), watchPrepared());
+            buckets.open();
+            scheduler.start(watchPrepared());
         } catch (Exception e) {
             throw new IllegalStateException(
                     "failed to open the buckets of delayed messages; the broker cannot start on this node", e);

@@ -126,7 +126,7 @@ final class DelayRouting implements SendStep {
         }
         var queues = MessageRouter.queuesOf(context);
         var ids = queues.stream().map(Queue::getID).toList();
-        var behind = index.behindEarlier(ids, due, now, _ -> true);
+        var behind = index.behindEarlier(ids, due, now);
         if ((isNear(due, now)
                         && behind.isEmpty()
                         && !isCounting.getAsBoolean()

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
@@ -65,6 +66,11 @@ final class DelayScheduler implements AutoCloseable {
     private final Deque<CascadeJob> cascades = new ArrayDeque<>();
 
     private @Nullable ScheduledFuture<?> next;
+    private BooleanSupplier arePrepared = () -> false;
+
+    /** The work that precedes all other after a start, or null when it is done. */
+    private volatile @Nullable InterruptedCascades interrupted;
+
     private long lastIdleNanos = System.nanoTime();
     private volatile boolean started;
     private volatile boolean woken;
@@ -99,8 +105,12 @@ final class DelayScheduler implements AutoCloseable {
      * @param arePrepared whether transactions prepared under the previous leader are still open; there is no
      *     notification of the messages that they commit
      */
-    void start(Collection<BucketQueue> filled, BooleanSupplier arePrepared) {
-        counts.start(new StoredBucketOrder(planner, clock.millis()).sort(filled), arePrepared);
+    void start(BooleanSupplier arePrepared) {
+        this.arePrepared = arePrepared;
+        interrupted = new InterruptedCascades(
+                buckets,
+                new StoredBucketOrder(planner, clock.millis()),
+                queue -> new CascadeJob(queue, planner, index, mover, clock, 0, null).withoutDeliveries());
         started = true;
         schedule(0);
     }
@@ -207,6 +217,7 @@ final class DelayScheduler implements AutoCloseable {
     }
 
     private void reset() {
+        Optional.ofNullable(interrupted).ifPresent(InterruptedCascades::abandon);
         open.reset().forEach(counts::recount);
         searches.forEach(DelayJob::close);
         searches.clear();
@@ -223,6 +234,14 @@ final class DelayScheduler implements AutoCloseable {
 
     /** Runs one round and returns the pause before the next one, in milliseconds. */
     private long work() {
+        var resuming = interrupted;
+        if (resuming != null) {
+            if (!resuming.step(System.nanoTime() + STEP_NANOS)) {
+                return 0;
+            }
+            counts.start(new StoredBucketOrder(planner, clock.millis()).sort(buckets.all()), arePrepared);
+            interrupted = null;
+        }
         openDue();
         var moreIsDue = moveDue();
         open.retry();
@@ -352,6 +371,7 @@ final class DelayScheduler implements AutoCloseable {
 
     private void end() {
         ended = true;
+        Optional.ofNullable(interrupted).ifPresent(InterruptedCascades::abandon);
         open.close();
         searches.forEach(DelayJob::close);
         searches.clear();

@@ -80,18 +80,23 @@ final class DelayedMessageMover {
      * @return the messages that could not be moved and remain in their buckets
      */
     List<BucketEntry> move(List<BucketEntry> batch) {
+        return move(batch, true);
+    }
+
+    /** Works like {@link #move(List)}. Unless it {@code delivers}, due messages also go to a finer bucket. */
+    List<BucketEntry> move(List<BucketEntry> batch, boolean delivers) {
         try {
-            moveTogether(batch);
+            moveTogether(batch, delivers);
             return List.of();
         } catch (StoreStoppedException e) {
             throw e;
         } catch (Exception e) {
             LOG.debug("Failed to move {} delayed messages as a batch; moving them one at a time", batch.size(), e);
         }
-        return moveEach(batch);
+        return moveEach(batch, delivers);
     }
 
-    private List<BucketEntry> moveEach(List<BucketEntry> batch) {
+    private List<BucketEntry> moveEach(List<BucketEntry> batch, boolean delivers) {
         var stuck = new ArrayList<BucketEntry>();
         var full = new HashSet<Long>();
         Exception reason = null;
@@ -101,7 +106,7 @@ final class DelayedMessageMover {
                 continue;
             }
             try {
-                moveTogether(List.of(waiting));
+                moveTogether(List.of(waiting), delivers);
             } catch (StoreStoppedException e) {
                 throw e;
             } catch (Exception e) {
@@ -126,11 +131,15 @@ final class DelayedMessageMover {
         return stuck;
     }
 
-    private void moveTogether(List<BucketEntry> batch) throws Exception {
+    private void moveTogether(List<BucketEntry> batch, boolean delivers) throws Exception {
         var now = clock.millis();
         inOneTransaction(tx -> settle(
                 batch,
-                waiting -> planner.plan(now, waiting.ticket(), waiting.ref().getMessage()),
+                waiting -> planner.plan(
+                        now,
+                        waiting.ticket(),
+                        waiting.ref().getMessage(),
+                        _ -> delivers && waiting.ticket().due() <= now),
                 now,
                 Long.MAX_VALUE,
                 tx));
@@ -266,10 +275,7 @@ final class DelayedMessageMover {
                 && source.visitAt(wake) > now) {
             return source;
         }
-        var nearest = TimingWheel.nextBucket(wake, now);
-        return index.behindEarlier(
-                        rest.queues(), wake, now, bucket -> nearest.isFinerThan(bucket) && bucket.isFinerThan(source))
-                .orElse(nearest);
+        return source.towards(TimingWheel.nextBucket(wake, now), wake);
     }
 
     /** Acknowledges the message at the mirrors for each queue that will never get it. */

@@ -63,11 +63,6 @@ final class DeliveryPlanner {
                 .toList();
     }
 
-    /** Returns the action to take for the message at the given time. */
-    DeliveryPlan plan(long now, DelayTicket ticket, Message message) {
-        return plan(now, ticket, message, id -> ticket.due() <= now);
-    }
-
     /** Returns the action to take at the given time if the message is due for the selected queues. */
     DeliveryPlan plan(long now, DelayTicket ticket, Message message, LongPredicate isDue) {
         var deliver = new ArrayList<Destination>();

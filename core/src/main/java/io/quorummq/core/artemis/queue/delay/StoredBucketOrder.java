@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
@@ -22,6 +23,36 @@ record StoredBucketOrder(DeliveryPlanner planner, long now) {
         return rings.values().stream()
                 .flatMap(ring -> byTime(ring, oldestOfLast(ring)).stream())
                 .toList();
+    }
+
+    /** Returns the ring's first bucket if its time has come, and the previous leader may have moved a part of it. */
+    Optional<BucketQueue> interrupted(Collection<BucketQueue> buckets, TimingWheel.Ring ring) {
+        return first(buckets, ring)
+                .filter(coarse -> {
+                    var bucket = coarse.queue().bucket();
+                    var finer = bucket.finerRing();
+                    // Older messages in the finer ring show that the previous leader stopped before the move was due.
+                    var from = bucket.visitAt(coarse.time())
+                            - finer.past() * finer.width().toMillis();
+                    return bucket.spanStart(coarse.time()) <= now
+                            && first(buckets, finer)
+                                    .filter(fine -> fine.time() >= from)
+                                    .isPresent();
+                })
+                .map(TimedBucket::queue);
+    }
+
+    private record TimedBucket(BucketQueue queue, long time) {}
+
+    private Optional<TimedBucket> first(Collection<BucketQueue> buckets, TimingWheel.Ring ring) {
+        for (var queue : sort(
+                buckets.stream().filter(one -> one.bucket().ring().equals(ring)).toList())) {
+            var time = timeOf(queue);
+            if (time.isPresent()) {
+                return Optional.of(new TimedBucket(queue, time.getAsLong()));
+            }
+        }
+        return Optional.empty();
     }
 
     private static List<BucketQueue> byTime(Collection<BucketQueue> buckets, long time) {

@@ -134,7 +134,15 @@ final class DelayTest {
 
     /** The first message is due earlier, but the second is sent when its own delay is short enough for a nearer place. */
     @ParameterizedTest
-    @CsvSource({"PT10M, PT9M, PT1M", "PT10M, PT9M, PT90S", "PT3H, PT150M, PT31M", "P3D, PT49H50M, PT23H10M"})
+    @CsvSource({
+        "PT10M, PT9M, PT1M",
+        "PT10M, PT9M, PT90S",
+        "PT3H, PT150M, PT31M",
+        "P3D, PT49H50M, PT23H10M",
+        // The outage begins when the first message is about to move to a finer ring.
+        "PT3H, PT166M, PT20M",
+        "P3D, PT60H, PT13H"
+    })
     void laterMessageWithShorterDelayDoesNotOvertakeAfterOutage(Duration first, Duration pause, Duration second) {
         try (var engine = engine()) {
             clock.advance(DAY.minusMillis(clock.millis() % DAY.toMillis())

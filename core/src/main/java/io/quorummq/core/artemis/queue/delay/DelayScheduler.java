@@ -109,7 +109,7 @@ final class DelayScheduler implements AutoCloseable {
         this.arePrepared = arePrepared;
         interrupted = new InterruptedCascades(
                 buckets,
-                new StoredBucketOrder(planner, clock.millis()),
+                new StoredBucketOrder(planner, clock.millis(), false),
                 queue -> new CascadeJob(queue, planner, index, mover, clock, 0, null).withoutDeliveries());
         started = true;
         schedule(0);
@@ -239,7 +239,7 @@ final class DelayScheduler implements AutoCloseable {
             if (!resuming.step(System.nanoTime() + STEP_NANOS)) {
                 return 0;
             }
-            counts.start(new StoredBucketOrder(planner, clock.millis()).sort(buckets.all()), arePrepared);
+            counts.start(resuming.toCount(), arePrepared);
             interrupted = null;
         }
         openDue();

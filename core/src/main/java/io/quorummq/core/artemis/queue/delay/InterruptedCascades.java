@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue.delay;
 import io.quorummq.core.delay.TimingWheel;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class InterruptedCascades {
     private final Deque<TimingWheel.Ring> rings = new ArrayDeque<>(TimingWheel.COARSE_RINGS);
     private final BucketRegistry buckets;
-    private final StoredBucketOrder order;
+    private StoredBucketOrder order;
     private final Function<BucketQueue, CascadeJob> jobs;
     private @Nullable CascadeJob running;
 
@@ -31,10 +32,16 @@ final class InterruptedCascades {
         if (running == null) {
             return true;
         }
+        order = order.late();
         if (running.step(deadlineNanos)) {
             abandon();
         }
         return false;
+    }
+
+    /** Returns all buckets in the order in which they must be counted. */
+    List<BucketQueue> toCount() {
+        return order.sort(buckets.all());
     }
 
     /** Ends the current move. The count of its bucket takes care of what is left. */

@@ -9,12 +9,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Orders the delay buckets that a previous leader left by the due times of their messages. A bucket's place in its
  * ring does not tell that after a long outage, because the oldest buckets then look like the most distant ones.
+ *
+ * @param isLate whether producers have had time to put new messages between the overdue buckets
  */
-record StoredBucketOrder(DeliveryPlanner planner, long now) {
+record StoredBucketOrder(DeliveryPlanner planner, long now, boolean isLate) {
+    StoredBucketOrder late() {
+        return new StoredBucketOrder(planner, now, true);
+    }
+
     /** Returns fine buckets before coarse ones, and those of each ring with the earliest first. */
     List<BucketQueue> sort(Collection<BucketQueue> buckets) {
         var rings = byTime(buckets, now).stream()
@@ -27,32 +34,35 @@ record StoredBucketOrder(DeliveryPlanner planner, long now) {
 
     /** Returns the ring's first bucket if its time has come, and the previous leader may have moved a part of it. */
     Optional<BucketQueue> interrupted(Collection<BucketQueue> buckets, TimingWheel.Ring ring) {
-        return first(buckets, ring)
-                .filter(coarse -> {
-                    var bucket = coarse.queue().bucket();
-                    var finer = bucket.finerRing();
-                    // Older messages in the finer ring show that the previous leader stopped before the move was due.
-                    var from = bucket.visitAt(coarse.time())
-                            - finer.past() * finer.width().toMillis();
-                    return bucket.spanStart(coarse.time()) <= now
-                            && first(buckets, finer)
-                                    .filter(fine -> fine.time() >= from)
-                                    .isPresent();
-                })
+        return timed(buckets, ring)
+                .findFirst()
+                .filter(coarse -> mayBeMovedInPart(coarse, buckets))
                 .map(TimedBucket::queue);
+    }
+
+    private boolean mayBeMovedInPart(TimedBucket coarse, Collection<BucketQueue> buckets) {
+        var bucket = coarse.queue().bucket();
+        var start = bucket.spanStart(coarse.time());
+        if (start > now) {
+            return false;
+        }
+        var finer = bucket.finerRing();
+        var times = timed(buckets, finer).map(TimedBucket::time).toList();
+        // Older messages in the finer ring show that the previous leader stopped before the move was due.
+        var from = bucket.visitAt(start) - finer.past() * finer.width().toMillis();
+        return times.stream().anyMatch(time -> bucket.spanStart(time) == start)
+                && times.stream().allMatch(time -> time >= from);
     }
 
     private record TimedBucket(BucketQueue queue, long time) {}
 
-    private Optional<TimedBucket> first(Collection<BucketQueue> buckets, TimingWheel.Ring ring) {
-        for (var queue : sort(
-                buckets.stream().filter(one -> one.bucket().ring().equals(ring)).toList())) {
-            var time = timeOf(queue);
-            if (time.isPresent()) {
-                return Optional.of(new TimedBucket(queue, time.getAsLong()));
-            }
-        }
-        return Optional.empty();
+    /** Returns the ring's buckets that have messages, in order. Each is read only when it is needed. */
+    private Stream<TimedBucket> timed(Collection<BucketQueue> buckets, TimingWheel.Ring ring) {
+        return sort(buckets.stream()
+                        .filter(queue -> queue.bucket().ring().equals(ring))
+                        .toList())
+                .stream()
+                .flatMap(queue -> timeOf(queue).stream().mapToObj(time -> new TimedBucket(queue, time)));
     }
 
     private static List<BucketQueue> byTime(Collection<BucketQueue> buckets, long time) {
@@ -66,7 +76,7 @@ record StoredBucketOrder(DeliveryPlanner planner, long now) {
         var oldest = now;
         for (var queue : ring.reversed()) {
             var time = timeOf(queue).orElse(now);
-            if (time > now) {
+            if (time > now && (!isLate || queue.bucket().ring().equals(TimingWheel.COARSE_RINGS.getFirst()))) {
                 break;
             }
             oldest = Math.min(oldest, time);

@@ -90,12 +90,16 @@ public final class DelayIndex {
     /**
      * Resets the bucket's first due time before the bucket is scanned. The caller must report the messages that remain
      * with {@link #recordRemaining}.
+     *
+     * @return the {@link #firstDue(Bucket)} before the reset
      */
-    public synchronized void beginScan(Bucket bucket) {
+    public synchronized long beginScan(Bucket bucket) {
+        var first = firstDue(bucket);
         var content = buckets.get(bucket);
         if (content != null) {
             content.firstDue = Long.MAX_VALUE;
         }
+        return first;
     }
 
     /**

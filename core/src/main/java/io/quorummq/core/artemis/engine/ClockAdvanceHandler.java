@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.engine;
 
+import io.quorummq.core.artemis.queue.DueMessages;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.delay.DelayEngine;
@@ -26,6 +27,7 @@ record ClockAdvanceHandler(EngineContext context) {
         var now = context.now();
         var queues = context.queues().loaded();
         queues.forEach(queue -> repeatOn(queue, () -> queue.due().releaseUntil(now)));
+        queues.forEach(queue -> repeat(() -> queue.due().whenReleased().thenApply(_ -> false)));
         repeat(() -> context.part(DelayEngine.class).moveUntil(now));
         for (var queue : queues) {
             if (queue.rules().limitsAge()) {
@@ -40,21 +42,23 @@ record ClockAdvanceHandler(EngineContext context) {
         var releases = context.queues().loaded().stream()
                 .filter(queue -> queue.table().nextDelayed().orElse(Long.MAX_VALUE) <= now
                         || queue.transit().hasMovedSince(queue.transit().mark()))
-                .map(queue -> {
-                    var appended = new CompletableFuture<Boolean>();
-                    queue.getExecutor().execute(() -> {
-                        var hasMore = true;
-                        while (hasMore) {
-                            hasMore = queue.due().releaseUntil(now);
-                        }
-                        queue.flushOnIntermediate(() -> appended.complete(true));
-                    });
-                    return appended;
-                })
+                .map(queue -> new FutureExecutor(queue.getExecutor())
+                        .call(() -> releaseAll(queue, now))
+                        .thenCompose(DueMessages::whenReleased))
                 .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.allOf(releases)
+        var released = CompletableFuture.allOf(releases);
+        context.part(DelayEngine.class).startAfter(released);
+        released.copy()
                 .completeOnTimeout(null, START_SECONDS_MAX, TimeUnit.SECONDS)
                 .join();
+    }
+
+    private static DueMessages releaseAll(GateQueue queue, long now) {
+        var hasMore = true;
+        while (hasMore) {
+            hasMore = queue.due().releaseUntil(now);
+        }
+        return queue.due();
     }
 
     private static void repeatOn(GateQueue queue, Callable<Boolean> step) {

@@ -198,7 +198,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new QueueRecords(server, queues, creationTimes, unreadable),
                 delivery,
                 new AcknowledgementMonitor(server, delivery, limits.transactions()::uncommittedAcks, context.clock()),
-                new SeenEngine(server, context.clock(), settings.flagsQpidJms()),
+                new SeenEngine(server, settings.flagsQpidJms()),
                 new ReplacedPagedValues(server, context.level()),
                 new LeaseLoader(queues),
                 new TimedDeduplication(server, context.budget(), context.clock()),

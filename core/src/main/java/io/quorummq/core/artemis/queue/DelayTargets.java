@@ -16,6 +16,7 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
 /** Exposes the {@code GateQueue} instances of an engine to the delay scheduler as destinations for delayed messages. */
@@ -70,6 +71,15 @@ public final class DelayTargets implements DelayDestinations {
         @Override
         public boolean drops() {
             return gate.getPagingStore() instanceof EnginePagingStore pages && pages.dropsMessages();
+        }
+
+        @Override
+        public boolean isFull() {
+            var pages = gate.getPagingStore();
+            return drops()
+                    || (pages != null
+                            && pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.FAIL
+                            && pages.isFull());
         }
 
         @Override

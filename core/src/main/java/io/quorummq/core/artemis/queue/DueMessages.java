@@ -31,6 +31,12 @@ public final class DueMessages {
     private final QueuePositionJournal journal;
     private Set<Long> unplaced = Set.of();
 
+    /** Completes when the messages released so far are in the queue. Written only on the queue's own thread, as is the next. */
+    private volatile CompletableFuture<?> appended = CompletableFuture.completedFuture(true);
+
+    /** Completes when the due messages that were moved to a bucket have arrived there. */
+    private volatile CompletableFuture<?> postponed = CompletableFuture.completedFuture(true);
+
     DueMessages(GateQueue queue, EngineContext context, DelayEngine delays, QueuePositionJournal journal) {
         this.queue = queue;
         this.context = context;
@@ -64,7 +70,13 @@ public final class DueMessages {
                 .map(MessageReference::getMessageID)
                 .collect(Collectors.toSet());
         return CompletableFuture.runAsync(() -> releaseEarly(selected), queue.getExecutor())
-                .thenCompose(released -> delays.deliverNow(queue, wanted));
+                .thenCompose(_ -> whenReleased())
+                .thenCompose(_ -> delays.deliverNow(queue, wanted));
+    }
+
+    /** Completes when the messages that have been released so far are in the queue or in a bucket. */
+    public CompletableFuture<Void> whenReleased() {
+        return CompletableFuture.allOf(appended, postponed);
     }
 
     private void releaseEarly(Set<Long> ids) {
@@ -99,7 +111,7 @@ public final class DueMessages {
             ref.setScheduledDeliveryTime(0);
             if (queue.evictor().tryEvict(ref)
                     || queue.redelivery().backOffAfterLease(ref)
-                    || (isNew && tryMoveBehindPagedBacklog(ref, Math.min(due, now)))) {
+                    || (isNew && waitsBehindDisk(due, now) && tryPostpone(ref, Math.min(due, now)))) {
                 continue;
             }
             (isNew ? arrived : returned).add(ref);
@@ -165,9 +177,13 @@ public final class DueMessages {
                     e);
         }
         var move = queue.transit().start();
+        var done = new CompletableFuture<Boolean>();
+        appended = done;
         queue.flushOnIntermediate(() -> {
             try (move) {
                 arrived.forEach(this::appendUnlessCleared);
+            } finally {
+                done.complete(true);
             }
         });
     }
@@ -179,28 +195,28 @@ public final class DueMessages {
         }
     }
 
-    /**
-     * Moves the message to a bucket if the queue is paging, so that it reenters the queue behind the paged backlog.
-     * Returns whether the message was moved.
-     */
-    private boolean tryMoveBehindPagedBacklog(MessageReference ref, long due) {
+    /** Returns whether a due message belongs behind a paged backlog, or behind earlier messages in the buckets. */
+    private boolean waitsBehindDisk(long due, long now) {
         var pages = queue.getPagingStore();
-        if (pages == null
-                || !pages.isStorePaging()
-                || pages.getAddressFullMessagePolicy() != AddressFullMessagePolicy.PAGE
-                || !ref.isDurable()
-                || queue.seen().mayHaveBeenDelivered(ref, due)
-                || new DelayTargets(context).find(queue.getID()).isEmpty()) {
+        return (pages != null
+                        && pages.isStorePaging()
+                        && pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.PAGE)
+                || (due <= now && (!postponed.isDone() || delays.mayHaveDueBy(queue, due)));
+    }
+
+    /** Moves the message to a bucket, from which it reenters the queue in its turn. Returns whether it was moved. */
+    private boolean tryPostpone(MessageReference ref, long due) {
+        if (!ref.isDurable() || new DelayTargets(context).find(queue.getID()).isEmpty()) {
             return false;
         }
         try {
             var id = MessageMapper.visibleId(ref.getMessage(), ref.getMessageID());
-            delays.postpone(queue, ref, false, due, 0, 0, id.value());
+            postponed = CompletableFuture.allOf(postponed, delays.postponeDue(queue, ref, due, id.value()));
             return true;
         } catch (Exception e) {
             LOG.error(
-                    "Queue {}: failed to append delayed message {} to the paged backlog. It will be delivered"
-                            + " before the paged messages.",
+                    "Queue {}: failed to move delayed message {} behind the earlier messages on disk. It will be delivered"
+                            + " before them.",
                     queue.getName(),
                     ref.getMessageID(),
                     e);

@@ -84,7 +84,7 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
         this.groups = new OrderedGroups(this, messageReferences, table);
 
         var storage = server.getStorageManager();
-        var positions = new QueuePositionJournal(this, storage);
+        var positions = new QueuePositionJournal(this, server, (refs, write) -> seen().holdUntil(refs, write));
         var delays = context.part(DelayEngine.class);
         this.due = new DueMessages(this, context, delays, positions);
         this.gate = new VisibilityGate(

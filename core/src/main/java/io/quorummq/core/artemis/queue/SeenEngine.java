@@ -6,7 +6,6 @@ import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +31,7 @@ public final class SeenEngine implements EnginePart {
     private static final Duration REVIEW_PERIOD = Duration.ofSeconds(5);
 
     private final ActiveMQServer server;
-    private final InstantSource clock;
+
     private final boolean flagsQpidJms;
     private final SeenJournal journal;
     private final LogLimiter warnings = new LogLimiter(Duration.ofMinutes(1), System::nanoTime);
@@ -41,14 +40,14 @@ public final class SeenEngine implements EnginePart {
     private final List<Long> obsoleteRecords = new ArrayList<>();
     private volatile SeenJournal.StoredLoss loss = new SeenJournal.StoredLoss(SeenJournal.NO_RECORD, 0);
     private volatile boolean isClosed;
-    private volatile long loadedMillis;
+
     private long lastLoss;
     private @Nullable ScheduledFuture<?> reviews;
 
-    public SeenEngine(ActiveMQServer server, InstantSource clock, boolean flagsQpidJms) {
+    public SeenEngine(ActiveMQServer server, boolean flagsQpidJms) {
         this.flagsQpidJms = flagsQpidJms;
         this.server = server;
-        this.clock = clock;
+
         this.journal = new SeenJournal(server);
     }
 
@@ -100,7 +99,7 @@ public final class SeenEngine implements EnginePart {
 
     @Override
     public void load() {
-        loadedMillis = clock.millis();
+
         var lastId = server.getStorageManager().getCurrentID() - 1;
         for (var stored : loaded.values()) {
             var seen = queues.get(stored.queueId());
@@ -151,10 +150,6 @@ public final class SeenEngine implements EnginePart {
         var id = ref.getMessageID();
         return limit != SeenJournal.NO_RECORD
                 && (id < limit || MessageMapper.visibleId(ref.getMessage(), id).value() < limit);
-    }
-
-    long loadedMillis() {
-        return loadedMillis;
     }
 
     SeenJournal journal() {

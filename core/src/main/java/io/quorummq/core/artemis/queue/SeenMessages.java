@@ -5,7 +5,10 @@ import io.quorummq.core.artemis.message.convert.DeliveryPermit;
 import io.quorummq.core.artemis.message.convert.RedeliveredFlag;
 import io.quorummq.core.thread.BackgroundTasks;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.server.Consumer;
@@ -29,6 +32,10 @@ public final class SeenMessages implements DeliveryPermit {
     private final AtomicLong lastSeen = new AtomicLong(-1);
 
     private final List<Runnable> waiting = new ArrayList<>();
+
+    /** The IDs of the messages that wait for a write of their own. */
+    private final Set<Long> held = new HashSet<>();
+
     private volatile SeenRange inherited = SeenRange.EMPTY;
     private volatile SeenRange wanted = SeenRange.EMPTY;
     private volatile SeenRange written = SeenRange.EMPTY;
@@ -95,7 +102,8 @@ public final class SeenMessages implements DeliveryPermit {
             wanted = wanted.extendedBeyond(paged.getPagedMessage());
             write();
         }
-        if (permitted.contains(ref) || !(ref.isPaged() || ref.isDurable())) {
+        if ((permitted.contains(ref) && (held.isEmpty() || !held.contains(ref.getMessageID())))
+                || !(ref.isPaged() || ref.isDurable())) {
             return true;
         }
         awaitedWrites = pendingWrites;
@@ -106,9 +114,21 @@ public final class SeenMessages implements DeliveryPermit {
         return inherited.contains(ref) || engine.precedesLoss(ref);
     }
 
-    /** Returns whether an earlier leader may have delivered a delayed message, which would lose its flag with a new ID. */
-    public boolean mayHaveBeenDelivered(MessageReference ref, long due) {
-        return due <= engine.loadedMillis() && inherited.contains(ref);
+    /** Holds back the deliveries of these messages until the write has ended. */
+    void holdUntil(List<MessageReference> refs, CompletableFuture<?> write) {
+        var ids = refs.stream().map(MessageReference::getMessageID).toList();
+        synchronized (queue) {
+            held.addAll(ids);
+            pendingWrites++;
+        }
+        BackgroundTasks.whenDone(
+                write,
+                (_, _) -> engine.execute(queue, () -> {
+                    synchronized (queue) {
+                        ids.forEach(held::remove);
+                    }
+                    deliverHeld();
+                }));
     }
 
     @Override
@@ -216,6 +236,10 @@ public final class SeenMessages implements DeliveryPermit {
                 permitted = range;
             }
         }
+        deliverHeld();
+    }
+
+    private void deliverHeld() {
         queue.deliverAsync();
         engine.execute(queue, this::afterDeliveryRound);
     }

@@ -30,4 +30,12 @@ record BucketEntry(BucketQueue bucket, PagedReference ref, DelayTicket ticket, l
         var message = ref.getPagedMessage();
         return message.getPageNumber() << 32 | message.getMessageNumber();
     }
+
+    long page() {
+        return ref.getPagedMessage().getPageNumber();
+    }
+
+    DueOrder order() {
+        return new DueOrder(wake, ticket.firstId());
+    }
 }

@@ -62,7 +62,7 @@ final class BucketReader implements AutoCloseable {
         try {
             var portion = (ahead == null ? readAhead() : ahead).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
             var messages = portion.messages().stream()
-                    .filter(waiting -> !goneMeanwhile.contains(waiting.position()))
+                    .filter(waiting -> !goneMeanwhile.contains(waiting.position()) && queue.holds(waiting.ref()))
                     .toList();
             // Later reads will no longer return these messages.
             goneMeanwhile.clear();

@@ -5,16 +5,19 @@ import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.TimingWheel;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the earliest delayed messages of one minute bucket (the internal queue for one minute of due times) in memory,
- * sorted by due time, up to a memory limit. The rest are read after these have been moved, because rereading the bucket
- * is cheaper than writing its messages to finer buckets. Not thread-safe.
+ * sorted by due time, up to a memory limit. The rest are read again after these have been moved, which is cheaper than
+ * writing them to finer buckets. That reading ends at the last page with one of the next messages, so a bucket
+ * whose messages were sent in order is read only twice. Not thread-safe.
  */
 final class BucketWindow implements AutoCloseable {
     /** Messages due further ahead than this belong to a later rotation of the wheel. */
@@ -23,123 +26,194 @@ final class BucketWindow implements AutoCloseable {
     private final BucketQueue queue;
     private final DeliveryPlanner planner;
     private final DelayIndex index;
+    private final Set<List<Long>> fullQueues;
     private final TreeSet<BucketEntry> messages = new TreeSet<>(BucketEntry.BY_TIME);
     /** The sorted messages and those already taken as due, by position. */
     private final Map<Long, BucketEntry> known = new HashMap<>();
 
-    /**
-     * The positions of the messages that could not be moved. They are left on their pages to free memory for others.
-     */
+    /** For each page, the first of the messages that were read and left there. */
+    private final TreeMap<Long, DueOrder> left = new TreeMap<>();
+
+    /** For each page, the first of the messages that wait there for a retry. */
+    private final Map<Long, DueOrder> failed = new HashMap<>();
+
+    /** The positions of the messages whose move has failed. */
     private final Set<Long> stuck = new HashSet<>();
 
-    private long firstStuck = Long.MAX_VALUE;
+    /** Reads each message once, including those that are added later. */
+    private final BucketReader reader;
+
+    private @Nullable BucketReader rereader;
+    private long rereadPage;
     private @Nullable BucketCounter census;
-    private BucketReader reader;
     private long bytes;
-    /** Messages due at or after this time were left on their pages. */
-    private long until = Long.MAX_VALUE;
 
-    private boolean atEnd;
-    private boolean wasRead;
+    /** Messages from this place on are left on their pages. */
+    private DueOrder until = DueOrder.END;
 
-    /** The time before which messages move although this bucket is still being read, because they fill the memory. */
-    private long fullUntil;
+    /** The earliest place of a message that the current reading may still find, or the end if nothing is being read. */
+    private DueOrder unread = DueOrder.END;
 
-    /** The earliest due time that was read, apart from messages that no queue needs. */
-    private long earliest = Long.MAX_VALUE;
+    private boolean isReading;
 
     /**
      * Opens the bucket for reading.
      *
      * @param census counts the messages as they are first read, or null if the bucket is already counted
+     * @param fullQueues the destinations whose due messages wait for the next retry
      */
-    BucketWindow(BucketQueue queue, DeliveryPlanner planner, DelayIndex index, @Nullable BucketCounter census) {
+    BucketWindow(
+            BucketQueue queue,
+            DeliveryPlanner planner,
+            DelayIndex index,
+            @Nullable BucketCounter census,
+            Set<List<Long>> fullQueues) {
         this.queue = queue;
         this.planner = planner;
         this.index = index;
         this.census = census;
+        this.fullQueues = fullQueues;
         this.reader = new BucketReader(queue, planner);
-        if (census == null) {
-            index.beginScan(queue.bucket());
-        }
+        beginReading();
     }
 
     BucketQueue queue() {
         return queue;
     }
 
-    /** Returns the memory used by the messages. */
-    long bytes() {
-        return bytes;
+    /** Returns the memory that the bucket needs out of the given amount, which is all of it if its next messages did not fit. */
+    long bytesNeeded(long now, long available) {
+        return hasLeftAnyDueSoon(now) ? available : Math.min(bytes, available);
     }
 
-    /** Returns whether there is currently nothing more to read. */
-    boolean isAtEnd() {
-        return atEnd;
+    /** Returns whether there is more to read at once. */
+    boolean isReading() {
+        return isReading;
     }
 
-    /** Returns the due time of the first message in memory. */
-    OptionalLong firstDue() {
-        return messages.isEmpty()
-                ? OptionalLong.empty()
-                : OptionalLong.of(messages.first().wake());
+    /** Returns the first message in memory. */
+    Optional<BucketEntry> first() {
+        return messages.isEmpty() ? Optional.empty() : Optional.of(messages.first());
+    }
+
+    /** Returns the place after which all messages must wait, because this bucket may have earlier ones that are not in memory. */
+    DueOrder holdsBackAfter() {
+        return until.min(unread).min(DueOrder.before(index.firstDue(queue.bucket())));
+    }
+
+    /** Returns the earliest time at which the next message may be due, apart from those that wait for a retry. */
+    long nextDue() {
+        return Math.min(holdsBackAfter().time(), first().map(BucketEntry::wake).orElse(Long.MAX_VALUE));
     }
 
     /** Continues reading within the given memory limit until approximately the deadline. */
     void read(long now, long bytesMax, long deadlineNanos) {
-        if (atEnd && isToBeReadAgain(now, bytesMax)) {
-            readAgain();
+        trim(bytesMax);
+        if (!isReading) {
+            beginReading();
         }
         do {
-            if (bytes >= bytesMax && !messages.isEmpty() && messages.last().wake() <= now) {
-                fullUntil = Math.max(fullUntil, messages.last().wake() + 1);
-                return; // More messages are due than fit in memory, so those already read must be moved first.
+            if (rereader == null) {
+                readNew(now, bytesMax);
+            } else {
+                readAgain(rereader, now, bytesMax);
             }
-            for (var waiting : reader.next()) {
-                take(waiting, now, bytesMax);
+        } while (isReading && System.nanoTime() < deadlineNanos);
+    }
+
+    private void beginReading() {
+        isReading = true;
+        unread = DueOrder.before(index.beginScan(queue.bucket()));
+    }
+
+    private void endReading() {
+        isReading = false;
+        unread = DueOrder.END;
+    }
+
+    private void readNew(long now, long bytesMax) {
+        for (var waiting : reader.next()) {
+            if (census != null) {
+                census.count(waiting);
+                if (waiting.wake() > 0) {
+                    unread = unread.min(DueOrder.before(queue.bucket().spanStart(waiting.wake())));
+                }
             }
-            atEnd = reader.isAtEnd();
-        } while (!atEnd && System.nanoTime() < deadlineNanos);
-        if (atEnd) {
-            census = null;
-            wasRead = true;
+            take(waiting, now, bytesMax);
+        }
+        if (!reader.isAtEnd()) {
+            return;
+        }
+        census = null;
+        if (hasLeftAnyDueSoon(now)
+                && (bytes < bytesMax / 2
+                        || messages.isEmpty()
+                        || messages.first().order().isAfter(until))) {
+            rereader = new BucketReader(queue, planner);
+            rereadPage = -1;
+            unread = until;
+            until = DueOrder.END;
+        } else {
+            endReading();
         }
     }
 
-    private boolean isToBeReadAgain(long now, long bytesMax) {
-        return until - TimingWheel.READ_AHEAD.toMillis() <= now && bytes < bytesMax / 2;
+    private void readAgain(BucketReader again, long now, long bytesMax) {
+        for (var waiting : again.next()) {
+            if (waiting.page() > rereadPage) {
+                if (left.tailMap(rereadPage, false).values().stream().noneMatch(until::isAfter)) {
+                    endRereading(again);
+                    return;
+                }
+                left.subMap(rereadPage, false, waiting.page(), true).clear();
+                rereadPage = waiting.page();
+            }
+            take(waiting, now, bytesMax);
+        }
+        if (again.isAtEnd()) {
+            left.tailMap(rereadPage, false).clear();
+            endRereading(again);
+        }
     }
 
-    private void readAgain() {
-        reader.close();
-        reader = new BucketReader(queue, planner);
-        until = Long.MAX_VALUE;
-        atEnd = false;
+    private void endRereading(BucketReader again) {
+        again.close();
+        rereader = null;
+        endReading();
+    }
+
+    private boolean hasLeftAnyDueSoon(long now) {
+        return until.min(rereader == null ? DueOrder.END : unread).time() - TimingWheel.READ_AHEAD.toMillis() <= now;
     }
 
     private void take(BucketEntry waiting, long now, long bytesMax) {
-        if (census != null) {
-            census.count(waiting);
-        }
         if (known.containsKey(waiting.position()) || stuck.contains(waiting.position())) {
             return;
         }
-        if (waiting.wake() >= until || waiting.wake() > now + windowMillis()) {
-            until = Math.min(until, waiting.wake());
-            return;
+        if (waiting.wake() <= now && fullQueues.contains(waiting.ticket().queues())) {
+            failed.merge(waiting.page(), waiting.order(), DueOrder::min);
+        } else if (waiting.order().isAfter(until) || waiting.wake() > now + windowMillis()) {
+            leave(waiting.page(), waiting.order());
+        } else {
+            messages.add(waiting);
+            known.put(waiting.position(), waiting);
+            bytes += waiting.bytes();
+            trim(bytesMax);
         }
-        if (waiting.wake() > 0) {
-            earliest = Math.min(earliest, waiting.wake());
-        }
-        messages.add(waiting);
-        known.put(waiting.position(), waiting);
-        bytes += waiting.bytes();
-        while (bytes > bytesMax && messages.size() > 1 && messages.last().wake() > now) {
-            var last = messages.last();
-            messages.remove(last);
+    }
+
+    /** Leaves the last messages on their pages, but keeps the memory full, so that nothing is read again in vain. */
+    private void trim(long bytesMax) {
+        while (!messages.isEmpty() && bytes - messages.last().bytes() >= bytesMax) {
+            var last = messages.removeLast();
             forget(last);
-            until = Math.min(until, last.wake());
+            leave(last.page(), last.order());
         }
+    }
+
+    private void leave(long page, DueOrder place) {
+        left.merge(page, place, DueOrder::min);
+        until = until.min(place);
     }
 
     /**
@@ -150,29 +224,22 @@ final class BucketWindow implements AutoCloseable {
         return census == null ? WINDOW_MILLIS : 2 * TimingWheel.READ_AHEAD.toMillis();
     }
 
-    BucketEntry first() {
-        return messages.first();
-    }
-
     /** Removes and returns the first message. The caller must then call {@link #markMoved} or {@link #markFailed}. */
     BucketEntry takeFirst() {
         return messages.removeFirst();
     }
 
-    /**
-     * Returns the time from which messages must wait, because this bucket has not been read once and may hold earlier ones. If its due messages fill the
-     * memory, they go first as they are.
-     */
-    long holdsBackFrom() {
-        return wasRead || earliest == Long.MAX_VALUE
-                ? Long.MAX_VALUE
-                : Math.max(queue.bucket().spanStart(earliest), fullUntil);
-    }
-
     /** Records that the message has left this bucket. */
     void markMoved(BucketEntry waiting) {
-        reader.markAcknowledged(waiting.position());
+        markAcknowledged(waiting);
         forget(waiting);
+    }
+
+    private void markAcknowledged(BucketEntry waiting) {
+        reader.markAcknowledged(waiting.position());
+        if (rereader != null) {
+            rereader.markAcknowledged(waiting.position());
+        }
     }
 
     private void forget(BucketEntry waiting) {
@@ -186,14 +253,19 @@ final class BucketWindow implements AutoCloseable {
     void markFailed(BucketEntry waiting) {
         forget(waiting);
         stuck.add(waiting.position());
-        firstStuck = Math.min(firstStuck, waiting.wake());
+        failed.merge(waiting.page(), waiting.order(), DueOrder::min);
+    }
+
+    /** Returns the earliest due time of the messages that wait for a retry, or {@link Long#MAX_VALUE}. */
+    long firstFailed() {
+        return failed.values().stream().mapToLong(DueOrder::time).min().orElse(Long.MAX_VALUE);
     }
 
     /** Makes the messages that could not be moved eligible to be read and tried again. */
     void retry() {
-        until = Math.min(until, firstStuck);
+        failed.forEach(this::leave);
+        failed.clear();
         stuck.clear();
-        firstStuck = Long.MAX_VALUE;
     }
 
     /**
@@ -201,7 +273,7 @@ final class BucketWindow implements AutoCloseable {
      * time may have changed.
      */
     void withdraw(BucketEntry waiting) {
-        reader.markAcknowledged(waiting.position());
+        markAcknowledged(waiting);
         var here = known.get(waiting.position());
         if (here != null && messages.remove(here)) {
             forget(here);
@@ -215,13 +287,15 @@ final class BucketWindow implements AutoCloseable {
 
     /** Returns whether the bucket has no messages that are due soon. */
     boolean isDone(long now) {
-        return atEnd && known.isEmpty() && until - TimingWheel.READ_AHEAD.toMillis() > now;
+        return !isReading && known.isEmpty() && !hasLeftAnyDueSoon(now);
     }
 
     @Override
     public void close() {
         reader.close();
-        index.recordRemaining(queue.bucket(), until);
-        messages.stream().findFirst().ifPresent(first -> index.recordRemaining(queue.bucket(), first.wake()));
+        if (rereader != null) {
+            rereader.close();
+        }
+        index.recordRemaining(queue.bucket(), nextDue());
     }
 }

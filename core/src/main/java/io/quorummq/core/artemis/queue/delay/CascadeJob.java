@@ -6,15 +6,14 @@ import io.quorummq.core.delay.TimingWheel.Bucket;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves delayed messages from a coarse bucket (an hour or a day of due times) to fine buckets (one minute each) before
+ * Moves delayed messages from a coarse bucket (an hour or a day of due times) to the next finer ring before
  * they are due. It works page by page, so that the pages can be deleted one at a time. Messages that are already due,
- * because no broker was running to move them, go directly to their queues.
+ * because no broker was running to move them, take the same way, which sorts them.
  */
 final class CascadeJob implements DelayJob {
     private static final int BATCH_MESSAGES = 256;
@@ -24,15 +23,12 @@ final class CascadeJob implements DelayJob {
     private final DelayIndex index;
     private final DelayedMessageMover mover;
     private final InstantSource clock;
-    private final long lateBytesMax;
+
     private final BucketReader reader;
     private final @Nullable BucketCounter census;
     private final List<BucketEntry> batch = new ArrayList<>();
-    private final List<BucketEntry> late = new ArrayList<>();
     private long batchBytes;
-    private long lateBytes;
-    private boolean delivers = true;
-    private long firstLate = Long.MAX_VALUE;
+    private long holdsBackFrom = Long.MAX_VALUE;
     private long left = Long.MAX_VALUE;
     private long stuck = Long.MAX_VALUE;
 
@@ -42,24 +38,17 @@ final class CascadeJob implements DelayJob {
             DelayIndex index,
             DelayedMessageMover mover,
             InstantSource clock,
-            long lateBytesMax,
             @Nullable BucketCounter census) {
         this.queue = queue;
         this.index = index;
         this.mover = mover;
         this.clock = clock;
-        this.lateBytesMax = lateBytesMax;
+
         this.census = census;
         this.reader = new BucketReader(queue, planner);
         if (census == null) {
-            index.beginScan(queue.bucket());
+            holdBackFor(index.beginScan(queue.bucket()));
         }
-    }
-
-    /** Makes overdue messages join those that the previous leader has already moved to finer buckets. */
-    CascadeJob withoutDeliveries() {
-        delivers = false;
-        return this;
     }
 
     Bucket bucket() {
@@ -72,7 +61,6 @@ final class CascadeJob implements DelayJob {
             reader.next().forEach(this::sort);
             if (reader.isAtEnd()) {
                 moveBatch();
-                moveLate();
                 return true;
             }
         } while (System.nanoTime() < deadlineNanos);
@@ -80,27 +68,27 @@ final class CascadeJob implements DelayJob {
         return false;
     }
 
-    /** Drops the given messages. Overdue messages are held across many steps so that they can be sorted. */
     @Override
     public void withdraw(Collection<BucketEntry> messages) {
-        var positions = messages.stream()
+        messages.stream()
                 .filter(waiting -> waiting.bucket().bucket().equals(bucket()))
-                .map(BucketEntry::position)
-                .collect(Collectors.toSet());
-        positions.forEach(reader::markAcknowledged);
-        if (late.removeIf(waiting -> positions.contains(waiting.position()))) {
-            lateBytes = late.stream().mapToLong(BucketEntry::bytes).sum();
-        }
+                .forEach(waiting -> reader.markAcknowledged(waiting.position()));
     }
 
-    /** Returns the earliest due time of the messages that could not be moved. */
-    OptionalLong firstStuck() {
-        return stuck == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(stuck);
+    /** Returns the earliest due time of the messages that could not be moved, or {@link Long#MAX_VALUE}. */
+    long firstStuck() {
+        return stuck;
     }
 
-    /** Returns the time from which other messages must wait for the overdue ones of the previous leader. */
+    /** Returns the time from which messages must wait, because this job may still find earlier ones. */
     long holdsBackFrom() {
-        return isCounting() ? firstLate : Long.MAX_VALUE;
+        return holdsBackFrom;
+    }
+
+    private void holdBackFor(long due) {
+        if (due > 0 && due != Long.MAX_VALUE && bucket().covers(due)) {
+            holdsBackFrom = Math.min(holdsBackFrom, bucket().spanStart(due));
+        }
     }
 
     /** Returns whether this job also counts the messages that it reads. */
@@ -116,17 +104,8 @@ final class CascadeJob implements DelayJob {
         if (census != null) {
             census.count(waiting);
         }
-        var now = clock.millis();
-        if (delivers && waiting.wake() <= now) {
-            late.add(waiting);
-            if (waiting.wake() > 0) {
-                firstLate = Math.min(firstLate, waiting.wake());
-            }
-            lateBytes += waiting.bytes();
-            if (lateBytes > lateBytesMax) {
-                moveLate();
-            }
-        } else if (bucket().covers(waiting.wake()) && bucket().visitAt(waiting.wake()) > now) {
+        holdBackFor(waiting.wake());
+        if (bucket().covers(waiting.wake()) && bucket().visitAt(waiting.wake()) > clock.millis()) {
             left = Math.min(left, waiting.wake());
         } else {
             batch.add(waiting);
@@ -138,26 +117,11 @@ final class CascadeJob implements DelayJob {
     }
 
     private void moveBatch() {
-        move(batch);
+        for (var failed : mover.move(batch, false, new HashSet<>())) {
+            stuck = Math.min(stuck, failed.wake());
+        }
         batch.clear();
         batchBytes = 0;
-    }
-
-    private void moveLate() {
-        late.sort(BucketEntry.BY_TIME);
-        for (var from = 0; from < late.size(); from += BATCH_MESSAGES) {
-            move(late.subList(from, Math.min(late.size(), from + BATCH_MESSAGES)));
-        }
-        late.clear();
-        lateBytes = 0;
-    }
-
-    private void move(List<BucketEntry> messages) {
-        if (!messages.isEmpty()) {
-            for (var failed : mover.move(List.copyOf(messages), delivers)) {
-                stuck = Math.min(stuck, failed.wake());
-            }
-        }
     }
 
     @Override

@@ -35,6 +35,9 @@ public interface DelayDestinations {
         /** Returns whether the queue is full and would drop a message delivered now. */
         boolean drops();
 
+        /** Returns whether the queue is known to drop or reject a message delivered now. */
+        boolean isFull();
+
         /**
          * Returns the id below which messages were purged while they were delayed. It is compared with a message's
          * original id.

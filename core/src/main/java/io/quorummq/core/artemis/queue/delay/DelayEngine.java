@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.artemis.extension.SendStep;
+import io.quorummq.core.artemis.storage.StorageOperation;
 import io.quorummq.core.artemis.storage.commit.AfterCommit;
 import io.quorummq.core.artemis.storage.message.DelayTicket;
 import io.quorummq.core.delay.DelayIndex;
@@ -44,6 +45,8 @@ public final class DelayEngine implements SendStep.Provider {
     private final DelayScheduler scheduler;
     private final InstantSource clock;
 
+    private CompletableFuture<?> overdueReleased = CompletableFuture.completedFuture(true);
+
     /**
      * Creates the delay components of an engine that has not started yet.
      *
@@ -61,15 +64,7 @@ public final class DelayEngine implements SendStep.Provider {
         this.scheduler = new DelayScheduler(
                 buckets, destinations, index, planner, mover, memoryBytes, clock, this::applyMirroredAcks);
         this.routing = new DelayRouting(
-                server,
-                destinations,
-                buckets,
-                index,
-                planner,
-                memoryBytes,
-                clock,
-                scheduler::wake,
-                () -> !scheduler.hasCountedOnce() && buckets.exist());
+                server, destinations, buckets, index, planner, memoryBytes, clock, scheduler::wake, this::isCounting);
     }
 
     @Override
@@ -77,12 +72,28 @@ public final class DelayEngine implements SendStep.Provider {
         return routing;
     }
 
+    private boolean isCounting() {
+        return !scheduler.hasCountedOnce() && buckets.exist();
+    }
+
+    /** Returns whether a bucket may have a message for the queue that is due by the given time. */
+    public boolean mayHaveDueBy(Queue queue, long time) {
+        return isCounting() || index.firstDueOf(queue.getID()).orElse(Long.MAX_VALUE) <= time;
+    }
+
+    /** Makes the buckets wait for the overdue messages in memory. Must be called before {@link #start}. */
+    public void startAfter(CompletableFuture<?> released) {
+        overdueReleased = released;
+    }
+
     /** Starts the scheduler that moves messages. */
     @Override
     public void start() {
         try {
             buckets.open();
-            scheduler.start(watchPrepared());
+            var arePrepared = watchPrepared();
+            var isLate = !overdueReleased.isDone();
+            BackgroundTasks.whenDone(overdueReleased, (_, _) -> scheduler.start(arePrepared, isLate));
         } catch (Exception e) {
             throw new IllegalStateException(
                     "failed to open the buckets of delayed messages; the broker cannot start on this node", e);
@@ -394,6 +405,25 @@ public final class DelayEngine implements SendStep.Provider {
         var ticket = new DelayTicket(
                 Math.max(ref.getMessageID(), cleared), shownId, due, deliveries, firstReceived, List.of(queue.getID()));
         mover.postpone(queue, ref, delivering, ticket);
+    }
+
+    /**
+     * Moves a due message to a bucket, from which it reenters its queue in its turn.
+     *
+     * @return completes when the message is in the bucket, or the write has failed
+     */
+    public CompletableFuture<?> postponeDue(Queue queue, MessageReference ref, long due, long shownId)
+            throws Exception {
+        var ended = new CompletableFuture<Boolean>();
+        scheduler.expect(new DueOrder(due, ref.getMessageID()), ended);
+        try (var operation = new StorageOperation(server)) {
+            try {
+                postpone(queue, ref, false, due, 0, 0, shownId);
+            } finally {
+                operation.whenDurable(() -> ended.complete(true), _ -> ended.complete(false));
+            }
+        }
+        return ended;
     }
 
     /** Moves delayed messages that were stored by a version without buckets into buckets, in the background. */

@@ -4,24 +4,30 @@ package io.quorummq.core.artemis.queue.delay;
 import io.quorummq.core.artemis.queue.delay.DurableCommit.StoreStoppedException;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.TimingWheel.Bucket;
+import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.FutureExecutor;
 import io.quorummq.core.thread.Threads;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +55,7 @@ final class DelayScheduler implements AutoCloseable {
     private final DelayIndex index;
     private final DeliveryPlanner planner;
     private final DelayedMessageMover mover;
-    private final long memoryBytes;
+
     private final InstantSource clock;
 
     /** Runs about once a second while all buckets are counted and none is being searched. */
@@ -62,7 +68,7 @@ final class DelayScheduler implements AutoCloseable {
     private final BucketCountTracker counts;
     private final Queue<DelayJob> asked = new ConcurrentLinkedQueue<>();
     private final Deque<DelayJob> searches = new ArrayDeque<>();
-    /** The pending cascades. They run one at a time, so that overdue messages stay in order. */
+    /** The pending cascades, which run one at a time. */
     private final Deque<CascadeJob> cascades = new ArrayDeque<>();
 
     private @Nullable ScheduledFuture<?> next;
@@ -71,6 +77,13 @@ final class DelayScheduler implements AutoCloseable {
     /** The work that precedes all other after a start, or null when it is done. */
     private volatile @Nullable InterruptedCascades interrupted;
 
+    /** The uncounted buckets whose time had come at the start, each with the time after which messages must wait for it. */
+    private final Map<Bucket, Long> overdue = new HashMap<>();
+
+    /** The places of the due messages that are on their way into a bucket. */
+    private final NavigableSet<DueOrder> expected = new ConcurrentSkipListSet<>();
+
+    private volatile long startMillis;
     private long lastIdleNanos = System.nanoTime();
     private volatile boolean started;
     private volatile boolean woken;
@@ -93,7 +106,7 @@ final class DelayScheduler implements AutoCloseable {
         this.index = index;
         this.planner = planner;
         this.mover = mover;
-        this.memoryBytes = memoryBytes;
+
         this.clock = clock;
         this.whenIdle = whenIdle;
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -104,13 +117,15 @@ final class DelayScheduler implements AutoCloseable {
      *
      * @param arePrepared whether transactions prepared under the previous leader are still open; there is no
      *     notification of the messages that they commit
+     * @param isLate whether producers have already had time to send
      */
-    void start(BooleanSupplier arePrepared) {
+    void start(BooleanSupplier arePrepared, boolean isLate) {
         this.arePrepared = arePrepared;
+        startMillis = clock.millis();
         interrupted = new InterruptedCascades(
                 buckets,
-                new StoredBucketOrder(planner, clock.millis(), false),
-                queue -> new CascadeJob(queue, planner, index, mover, clock, 0, null).withoutDeliveries());
+                new StoredBucketOrder(planner, startMillis, isLate),
+                queue -> new CascadeJob(queue, planner, index, mover, clock, null));
         started = true;
         schedule(0);
     }
@@ -149,6 +164,15 @@ final class DelayScheduler implements AutoCloseable {
      */
     void recount(Collection<Bucket> inDoubt) {
         counts.recount(inDoubt);
+    }
+
+    /** Makes the messages after the given place wait until one for that place has arrived in its bucket. */
+    void expect(DueOrder place, CompletableFuture<?> arrival) {
+        expected.add(place);
+        BackgroundTasks.whenDone(arrival, (_, _) -> {
+            expected.remove(place);
+            wake();
+        });
     }
 
     /** Schedules a round immediately. */
@@ -240,30 +264,54 @@ final class DelayScheduler implements AutoCloseable {
                 return 0;
             }
             counts.start(resuming.toCount(), arePrepared);
+            overdue.putAll(resuming.overdue());
             interrupted = null;
         }
+        var begun = clock.millis();
         openDue();
         var moreIsDue = moveDue();
-        open.retry();
+        open.retry(nextDue());
         var moreToRead = open.read();
         moreIsDue |= moveDue();
         var moreToDo = stepJobs();
         counts.verifyCounts(bucket -> open.contains(bucket) || cascading.contains(bucket));
         firstDue = open.firstDue();
-        if (moreIsDue || moreToRead || moreToDo) {
+        if (moreIsDue || moreToRead || moreToDo || nextDue() < begun) {
             return 0;
         }
         return open.isEmpty() ? PAUSE_MILLIS_MAX : PAUSE_MILLIS;
     }
 
     private boolean moveDue() {
-        var cascade = cascades.peek();
-        return open.moveDue(cascade == null ? Long.MAX_VALUE : cascade.holdsBackFrom());
+        // An expected message enters the index before it leaves the set, so the set is read first.
+        var last = expected.stream().findFirst().orElse(DueOrder.END);
+        var time = Math.min(clock.millis(), lastBeforeUncounted());
+        return open.moveDue(last.min(DueOrder.after(time)).min(lastBeforeClosed()));
+    }
+
+    private long lastBeforeUncounted() {
+        return overdue.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the place up to which no known message waits outside the open buckets. */
+    private DueOrder lastBeforeClosed() {
+        var closed = index.toVisit(clock.millis()).stream()
+                .filter(bucket -> !open.contains(bucket) && !counts.isUncounted(bucket))
+                .map(bucket -> bucket.isFine()
+                        ? DueOrder.after(index.firstDue(bucket))
+                        : DueOrder.before(index.firstDue(bucket)));
+        var moving = cascades.stream().map(cascade -> DueOrder.before(cascade.holdsBackFrom()));
+        return Stream.concat(closed, moving).reduce(DueOrder.END, DueOrder::min);
+    }
+
+    /** Returns the earliest time at which a known message may be due, apart from those that wait for a retry. */
+    private long nextDue() {
+        return Math.min(open.nextDue(), lastBeforeClosed().time());
     }
 
     /**
-     * Opens the buckets that are due, ordered by their earliest message. The order matters after an outage, when all of
-     * them are overdue.
+     * Opens the buckets that are due, ordered by their earliest message. An overdue coarse bucket waits for its turn, so
+     * that the finer rings do not fill with several rounds.
      */
     private void openDue() {
         var now = clock.millis();
@@ -271,19 +319,18 @@ final class DelayScheduler implements AutoCloseable {
             if (open.contains(bucket) || cascading.contains(bucket) || counts.isUncounted(bucket)) {
                 continue;
             }
-            if (bucket.isFine() && open.canOpen()) {
+            var due = index.firstDue(bucket);
+            if (bucket.isFine() && open.makeRoomFor(due)) {
                 open.open(queue(bucket), null);
-            } else if (!bucket.isFine() && (index.firstDue(bucket) > now || !open.isMoreDue(now))) {
+            } else if (!bucket.isFine() && (due > now || (cascades.isEmpty() && open.nextDue() >= due))) {
                 cascade(queue(bucket), null);
-            } else {
-                return;
             }
         }
     }
 
     private void cascade(BucketQueue queue, @Nullable BucketCounter census) {
         cascading.add(queue.bucket());
-        cascades.add(new CascadeJob(queue, planner, index, mover, clock, memoryBytes / 2, census));
+        cascades.add(new CascadeJob(queue, planner, index, mover, clock, census));
     }
 
     private BucketQueue queue(Bucket bucket) {
@@ -311,7 +358,7 @@ final class DelayScheduler implements AutoCloseable {
         var cascade = cascades.peek();
         if (cascade != null && step(cascades) && cascades.peek() != cascade) {
             cascading.remove(cascade.bucket());
-            cascade.firstStuck().ifPresent(due -> open.retryLater(cascade.bucket(), due));
+            open.retryCascade(cascade.bucket(), cascade.firstStuck());
         }
         return searched || isCounting || cascade != null;
     }
@@ -334,13 +381,13 @@ final class DelayScheduler implements AutoCloseable {
      * there was one.
      */
     private boolean count() {
-        if (!open.canOpenForCounting()) {
+        // The buckets that wait for the overdue ones must not keep those from being counted.
+        if (!open.canOpenForCounting() && !open.closeLastAfter(lastBeforeUncounted())) {
             return counts.hasUncounted();
         }
-        if (counts.isNextCoarse() && open.isMoreDue(clock.millis())) {
-            // Counting a coarse bucket delivers its overdue messages, which must not overtake those of the fine
-            // buckets.
-            return true;
+        if (counts.isNextCoarse() && nextDue() <= startMillis) {
+            return true; // Counting a coarse bucket moves its overdue messages to a finer ring, which must be emptied
+            // first.
         }
         if (!counts.hasUncounted() && open.isCounting()) {
             return false; // The count is not complete until the last buckets have been read.
@@ -350,6 +397,7 @@ final class DelayScheduler implements AutoCloseable {
             return false;
         }
         var queue = next.get();
+        overdue.remove(queue.bucket());
         var census = new BucketCounter(queue, index, planner);
         if (queue.bucket().isFine()) {
             open.open(queue, census);

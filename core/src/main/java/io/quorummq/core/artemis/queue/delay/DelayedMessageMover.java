@@ -15,12 +15,13 @@ import io.quorummq.core.delay.TimingWheel.Bucket;
 import io.quorummq.core.queue.MessageEnd;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
@@ -80,28 +81,40 @@ final class DelayedMessageMover {
      * @return the messages that could not be moved and remain in their buckets
      */
     List<BucketEntry> move(List<BucketEntry> batch) {
-        return move(batch, true);
+        return move(batch, true, new HashSet<>());
     }
 
-    /** Works like {@link #move(List)}. Unless it {@code delivers}, due messages also go to a finer bucket. */
-    List<BucketEntry> move(List<BucketEntry> batch, boolean delivers) {
+    /**
+     * Works like {@link #move(List)}.
+     *
+     * @param delivers whether due messages go to their queues rather than to a finer bucket
+     * @param full the destinations whose messages are not tried; those that turn out to be full are added
+     */
+    List<BucketEntry> move(List<BucketEntry> batch, boolean delivers, Set<List<Long>> full) {
+        var byFull = batch.stream()
+                .collect(Collectors.partitioningBy(
+                        waiting -> full.contains(waiting.ticket().queues())));
+        var stuck = new ArrayList<>(byFull.getOrDefault(true, List.of()));
+        var others = byFull.getOrDefault(false, List.of());
         try {
-            moveTogether(batch, delivers);
-            return List.of();
+            if (!others.isEmpty()) {
+                moveTogether(others, delivers);
+            }
+            return stuck;
         } catch (StoreStoppedException e) {
             throw e;
         } catch (Exception e) {
-            LOG.debug("Failed to move {} delayed messages as a batch; moving them one at a time", batch.size(), e);
+            LOG.debug("Failed to move {} delayed messages as a batch; moving them one at a time", others.size(), e);
         }
-        return moveEach(batch, delivers);
+        stuck.addAll(moveEach(others, delivers, full));
+        return stuck;
     }
 
-    private List<BucketEntry> moveEach(List<BucketEntry> batch, boolean delivers) {
+    private List<BucketEntry> moveEach(List<BucketEntry> batch, boolean delivers, Set<List<Long>> full) {
         var stuck = new ArrayList<BucketEntry>();
-        var full = new HashSet<Long>();
         Exception reason = null;
         for (var waiting : batch) {
-            if (!Collections.disjoint(full, waiting.ticket().queues())) {
+            if (full.contains(waiting.ticket().queues())) {
                 stuck.add(waiting);
                 continue;
             }
@@ -113,7 +126,7 @@ final class DelayedMessageMover {
                 stuck.add(waiting);
                 reason = reason == null ? e : reason;
                 if (e instanceof ActiveMQAddressFullException) {
-                    full.addAll(waiting.ticket().queues());
+                    full.add(waiting.ticket().queues());
                 }
             }
         }
@@ -374,7 +387,7 @@ final class DelayedMessageMover {
 
     /**
      * Moves a message from its queue to a bucket. This is used when a consumer released the message and its redelivery
-     * is far in the future, or when the message belongs behind the queue's paged messages.
+     * is far in the future, or when the message belongs behind messages on disk.
      */
     void postpone(Queue queue, MessageReference ref, boolean delivering, DelayTicket ticket) throws Exception {
         var tx = new DelayAwareMirror.Move(storage());

@@ -5,6 +5,7 @@ import io.quorummq.core.delay.TimingWheel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,11 @@ final class InterruptedCascades {
     /** Returns all buckets in the order in which they must be counted. */
     List<BucketQueue> toCount() {
         return order.sort(buckets.all());
+    }
+
+    /** See {@link StoredBucketOrder#overdue}. */
+    Map<TimingWheel.Bucket, Long> overdue() {
+        return order.overdue(buckets.all());
     }
 
     /** Ends the current move. The count of its bucket takes care of what is left. */

@@ -12,6 +12,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,17 @@ final class OpenBuckets implements AutoCloseable {
     private final long memoryBytes;
     private final InstantSource clock;
     private final Map<Bucket, BucketWindow> open = new LinkedHashMap<>();
-    private final Map<Bucket, Retry> retries = new HashMap<>();
+
+    /** For each closed bucket with messages that could not be moved, the earliest due time of those messages. */
+    private final Map<Bucket, Long> failed = new HashMap<>();
+
+    /** The destinations that were found full since the last retry. */
+    private final Set<List<Long>> fullQueues = new HashSet<>();
+
+    private @Nullable Retry retry;
+
+    /** Whether a move has failed since the last retry although its destinations were not full. */
+    private boolean hasOtherFailure;
 
     OpenBuckets(
             DelayDestinations destinations,
@@ -54,11 +66,15 @@ final class OpenBuckets implements AutoCloseable {
     }
 
     /**
-     * A scheduled retry of messages that could not be moved.
+     * The next retry of all messages that could not be moved.
      *
-     * @param due the earliest due time of those messages
+     * @param failedAt the time of the first failure since the last retry
      */
-    private record Retry(long atNanos, long due) {}
+    private record Retry(long atNanos, long failedAt) {
+        Retry(long failedAt) {
+            this(System.nanoTime() + RETRY_NANOS, failedAt);
+        }
+    }
 
     boolean isEmpty() {
         return open.isEmpty();
@@ -68,9 +84,23 @@ final class OpenBuckets implements AutoCloseable {
         return open.containsKey(bucket);
     }
 
-    /** Returns whether another due bucket can be opened. */
-    boolean canOpen() {
-        return open.size() < BUCKETS_MAX;
+    /** Returns whether a bucket with the given first due time can be opened, after closing later ones if necessary. */
+    boolean makeRoomFor(long due) {
+        while (open.size() >= BUCKETS_MAX) {
+            if (!closeLastAfter(due)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Closes the bucket that is needed last, and returns true, if it has nothing due by the given time. */
+    boolean closeLastAfter(long time) {
+        var last = open.values().stream()
+                .filter(bucket -> !bucket.isCounting() && bucket.nextDue() > time)
+                .max(Comparator.comparingLong(BucketWindow::nextDue));
+        last.ifPresent(this::close);
+        return last.isPresent();
     }
 
     /** Returns whether an open bucket has messages that have not been counted yet. */
@@ -89,39 +119,36 @@ final class OpenBuckets implements AutoCloseable {
      * @param census counts the messages as they are first read, or null if the bucket is already counted
      */
     void open(BucketQueue queue, @Nullable BucketCounter census) {
-        open.put(queue.bucket(), new BucketWindow(queue, planner, index, census));
+        open.put(queue.bucket(), new BucketWindow(queue, planner, index, census, fullQueues));
     }
 
-    /** Returns whether more messages may be due by the given time. */
-    boolean isMoreDue(long now) {
-        return open.values().stream()
-                .anyMatch(bucket -> !bucket.isAtEnd() || bucket.firstDue().orElse(Long.MAX_VALUE) <= now);
+    /** Returns the earliest time at which the next message may be due, apart from those that wait for a retry. */
+    long nextDue() {
+        return open.values().stream().mapToLong(BucketWindow::nextDue).min().orElse(Long.MAX_VALUE);
     }
 
-    /** Moves the due messages before the given time for a limited time, and returns whether more are due. */
-    boolean moveDue(long before) {
+    /** Moves the messages up to the given place for a limited time, and returns whether more are due. */
+    boolean moveDue(DueOrder last) {
         var deadline = System.nanoTime() + MOVE_NANOS;
-        var isMoreDue = moveSome(before);
+        var isMoreDue = moveSome(last);
         while (isMoreDue && System.nanoTime() < deadline) {
-            isMoreDue = moveSome(before);
+            isMoreDue = moveSome(last);
         }
         return isMoreDue;
     }
 
-    private boolean moveSome(long before) {
-        var until = Math.min(clock.millis(), before - 1);
-        for (var bucket : open.values()) {
-            until = Math.min(until, bucket.holdsBackFrom() - 1);
-        }
+    private boolean moveSome(DueOrder last) {
+        var until = open.values().stream().map(BucketWindow::holdsBackAfter).reduce(last, DueOrder::min);
         var batch = new ArrayList<BucketEntry>();
         while (batch.size() < BATCH_MESSAGES) {
             var earliest = open.values().stream()
-                    .filter(bucket -> bucket.firstDue().isPresent())
-                    .min(Comparator.comparing(BucketWindow::first, BucketEntry.BY_TIME));
-            if (earliest.isEmpty() || earliest.get().first().wake() > until) {
+                    .flatMap(bucket -> bucket.first().stream())
+                    .min(BucketEntry.BY_TIME)
+                    .filter(first -> !first.order().isAfter(until));
+            if (earliest.isEmpty()) {
                 break;
             }
-            batch.add(earliest.get().takeFirst());
+            batch.add(windowOf(earliest.get()).takeFirst());
         }
         if (!batch.isEmpty()) {
             move(batch);
@@ -129,48 +156,78 @@ final class OpenBuckets implements AutoCloseable {
         return !batch.isEmpty();
     }
 
+    private BucketWindow windowOf(BucketEntry waiting) {
+        return Objects.requireNonNull(open.get(waiting.bucket().bucket()));
+    }
+
     private void move(List<BucketEntry> messages) {
-        var failed = new HashSet<>(mover.move(List.copyOf(messages)));
+        var stuck = new HashSet<>(mover.move(messages, true, fullQueues));
         for (var waiting : messages) {
-            var bucket = waiting.bucket().bucket();
-            var read = open.get(bucket);
-            if (failed.contains(waiting)) {
-                retryLater(bucket, waiting.wake());
-                if (read != null) {
-                    read.markFailed(waiting);
-                }
-            } else if (read != null) {
-                read.markMoved(waiting);
+            if (stuck.contains(waiting)) {
+                windowOf(waiting).markFailed(waiting);
+                hasOtherFailure |= !fullQueues.contains(waiting.ticket().queues());
+                scheduleRetry();
+            } else {
+                windowOf(waiting).markMoved(waiting);
             }
         }
     }
 
-    /** Schedules a retry for the messages of a bucket that could not be moved, given their earliest due time. */
-    void retryLater(Bucket bucket, long due) {
-        retries.merge(
-                bucket,
-                new Retry(System.nanoTime() + RETRY_NANOS, due),
-                (known, added) -> new Retry(known.atNanos, Math.min(known.due, added.due)));
+    /** Schedules a retry for the messages of a coarse bucket that could not be moved, given their earliest due time. */
+    void retryCascade(Bucket bucket, long due) {
+        hasOtherFailure |= due != Long.MAX_VALUE;
+        retryLater(bucket, due);
+    }
+
+    private void retryLater(Bucket bucket, long due) {
+        if (due != Long.MAX_VALUE) {
+            failed.merge(bucket, due, Math::min);
+            scheduleRetry();
+        }
+    }
+
+    private void scheduleRetry() {
+        if (retry == null) {
+            retry = new Retry(clock.millis());
+        }
     }
 
     /**
-     * Starts the retries that are due. Failed messages wait on their pages, so that memory and the limited number of
-     * open buckets remain available for messages that can be moved.
+     * Retries the failed messages if it is time. Until then they wait on their pages, so that memory and the limited
+     * number of open buckets remain available. The pause begins when the others have caught up, or those would never have
+     * their turn.
+     *
+     * @param nextDue the earliest time at which the next message of any bucket may be due
      */
-    void retry() {
-        var now = System.nanoTime();
-        retries.entrySet().removeIf(entry -> {
-            if (entry.getValue().atNanos - now > 0) {
-                return false;
-            }
-            var read = open.get(entry.getKey());
-            if (read == null) {
-                index.recordRemaining(entry.getKey(), entry.getValue().due);
-            } else {
-                read.retry();
-            }
-            return true;
-        });
+    void retry(long nextDue) {
+        if (retry == null) {
+            return;
+        }
+        var isTime = System.nanoTime() - retry.atNanos >= 0;
+        if (nextDue <= retry.failedAt || (isTime && isRetryInVain())) {
+            retry = new Retry(retry.failedAt);
+        } else if (isTime) {
+            open.values().forEach(BucketWindow::retry);
+            retryClosed();
+        }
+    }
+
+    /** Reading the backlog of a full queue would delay the other queues. */
+    private boolean isRetryInVain() {
+        return !hasOtherFailure
+                && !fullQueues.isEmpty()
+                && fullQueues.stream()
+                        .allMatch(ids -> ids.stream()
+                                .flatMap(id -> destinations.find(id).stream())
+                                .anyMatch(DelayDestinations.Destination::isFull));
+    }
+
+    private void retryClosed() {
+        failed.forEach(index::recordRemaining);
+        failed.clear();
+        fullQueues.clear();
+        hasOtherFailure = false;
+        retry = null;
     }
 
     /**
@@ -179,37 +236,39 @@ final class OpenBuckets implements AutoCloseable {
      */
     long firstDue() {
         return LongStream.concat(
-                        open.values().stream().flatMapToLong(bucket -> bucket.firstDue().stream()),
-                        retries.values().stream().mapToLong(Retry::due))
+                        open.values().stream().mapToLong(bucket -> Math.min(bucket.nextDue(), bucket.firstFailed())),
+                        failed.values().stream().mapToLong(Long::longValue))
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
 
     /**
-     * Continues reading for a limited time and closes the buckets that have nothing due soon. Returns whether there is
-     * more to read.
+     * Continues reading for a limited time and closes the buckets that have nothing due soon. Each may use the memory
+     * that the earlier ones do not need, but always enough to make progress. Returns whether there is more to read.
      */
     boolean read() {
         var more = false;
-        for (var bucket : List.copyOf(open.values())) {
+        var available = Math.max(0, memoryBytes - destinations.hidden().delayedBytes());
+        for (var bucket : byNextDue()) {
             var now = clock.millis();
-            bucket.read(now, bytesMax(bucket), System.nanoTime() + READ_NANOS);
+            bucket.read(now, Math.max(BUCKET_BYTES_MIN, available), System.nanoTime() + READ_NANOS);
+            available -= bucket.bytesNeeded(now, available);
             if (bucket.isDone(now)) {
                 close(bucket);
             } else {
-                more |= !bucket.isAtEnd();
+                more |= bucket.isReading();
             }
         }
         return more;
     }
 
-    /** Returns the memory that a bucket may use: whatever the others leave free, but always enough to make progress. */
-    private long bytesMax(BucketWindow bucket) {
-        var others = open.values().stream()
-                .filter(other -> other != bucket)
-                .mapToLong(BucketWindow::bytes)
-                .sum();
-        return Math.max(BUCKET_BYTES_MIN, memoryBytes - destinations.hidden().delayedBytes() - others);
+    /** The times are taken once, because producers change them. */
+    private List<BucketWindow> byNextDue() {
+        return open.values().stream()
+                .map(bucket -> Map.entry(bucket.nextDue(), bucket))
+                .sorted(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /** Drops these messages because other work is handling them. */
@@ -224,13 +283,13 @@ final class OpenBuckets implements AutoCloseable {
 
     /** Closes all buckets and marks them to be reopened immediately. Returns those that were not fully counted. */
     List<BucketQueue> reset() {
-        retries.clear();
         var uncounted = open.values().stream()
                 .filter(BucketWindow::isCounting)
                 .map(BucketWindow::queue)
                 .toList();
         var all = List.copyOf(open.keySet());
         close();
+        retryClosed();
         all.forEach(bucket -> index.recordRemaining(bucket, 0));
         return uncounted;
     }
@@ -238,6 +297,7 @@ final class OpenBuckets implements AutoCloseable {
     private void close(BucketWindow bucket) {
         open.remove(bucket.queue().bucket());
         bucket.close();
+        retryLater(bucket.queue().bucket(), bucket.firstFailed());
     }
 
     @Override

@@ -2,10 +2,12 @@
 package io.quorummq.core.artemis.queue.delay;
 
 import io.quorummq.core.delay.TimingWheel;
+import io.quorummq.core.delay.TimingWheel.Bucket;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -40,9 +42,19 @@ record StoredBucketOrder(DeliveryPlanner planner, long now, boolean isLate) {
                 .map(TimedBucket::queue);
     }
 
+    /** Returns the buckets whose time has come, each with the time after which other messages must wait for its count. */
+    Map<Bucket, Long> overdue(Collection<BucketQueue> buckets) {
+        return buckets.stream()
+                .map(queue -> queue.bucket().ring())
+                .distinct()
+                .flatMap(ring ->
+                        timed(buckets, ring).takeWhile(first -> first.bucket().visitAt(first.start()) <= now))
+                .collect(Collectors.toMap(TimedBucket::bucket, first -> Math.max(now, first.start() - 1)));
+    }
+
     private boolean mayBeMovedInPart(TimedBucket coarse, Collection<BucketQueue> buckets) {
-        var bucket = coarse.queue().bucket();
-        var start = bucket.spanStart(coarse.time());
+        var bucket = coarse.bucket();
+        var start = coarse.start();
         if (start > now) {
             return false;
         }
@@ -54,7 +66,15 @@ record StoredBucketOrder(DeliveryPlanner planner, long now, boolean isLate) {
                 && times.stream().allMatch(time -> time >= from);
     }
 
-    private record TimedBucket(BucketQueue queue, long time) {}
+    private record TimedBucket(BucketQueue queue, long time) {
+        Bucket bucket() {
+            return queue.bucket();
+        }
+
+        long start() {
+            return bucket().spanStart(time);
+        }
+    }
 
     /** Returns the ring's buckets that have messages, in order. Each is read only when it is needed. */
     private Stream<TimedBucket> timed(Collection<BucketQueue> buckets, TimingWheel.Ring ring) {

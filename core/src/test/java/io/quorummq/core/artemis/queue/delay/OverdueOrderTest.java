@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Execution(ExecutionMode.CONCURRENT)
 final class OverdueOrderTest {
     private static final String ORDERS = "orders";
-    private static final String PADDING = " ".repeat(30_000);
+    private static final String PADDING = " ".repeat(8000);
     private static final long SEED = 7;
 
     private final SettableClock clock = new SettableClock();
@@ -52,7 +52,7 @@ final class OverdueOrderTest {
     @CsvSource({"PT10M, PT50S", "PT10M, PT0S", "PT3H, PT50M", "P3D, PT3H"})
     void bucketThatExceedsTheMemoryIsDeliveredInOrder(Duration least, Duration spread) {
         var random = new Random(SEED);
-        var messages = IntStream.range(0, 400)
+        var messages = IntStream.range(0, 1200)
                 .mapToObj(i -> new NewMessage(
                         i + PADDING, least.plus(spread.dividedBy(5).multipliedBy(random.nextInt(5)))))
                 .toList();
@@ -73,12 +73,12 @@ final class OverdueOrderTest {
     @Test
     void shortDelayThatFoundTheMemoryFullIsNotOvertakenByThoseInMemory() {
         try (var engine = engine()) {
-            send(engine, Collections.nCopies(100, new NewMessage("later" + PADDING, Duration.ofSeconds(110))));
+            send(engine, Collections.nCopies(400, new NewMessage("later" + PADDING, Duration.ofSeconds(110))));
             engine.sendTo(ORDERS, "earlier", Duration.ofSeconds(70));
 
             engine.restart(() -> clock.advance(Duration.ofMinutes(5)));
 
-            assertThat(receive(engine, 101)).hasSize(101).startsWith("earlier");
+            assertThat(receive(engine, 401)).hasSize(401).startsWith("earlier");
         }
     }
 

@@ -16,7 +16,6 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
-import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
 /** Exposes the {@code GateQueue} instances of an engine to the delay scheduler as destinations for delayed messages. */
@@ -59,7 +58,9 @@ public final class DelayTargets implements DelayDestinations {
             part.postponed(tx, queue, ref);
         }
         RemovalReasons.statePostponed(ref);
-        TraceableQueue.removeFrom(queue, tx, ref, AckReason.NORMAL, delivering, Removal.POSTPONED);
+        // A non-destructive queue ignores a normal acknowledgement.
+        var reason = queue.isNonDestructive() ? AckReason.KILLED : AckReason.NORMAL;
+        TraceableQueue.removeFrom(queue, tx, ref, reason, delivering, Removal.POSTPONED);
     }
 
     private record Target(GateQueue gate) implements Destination {
@@ -75,11 +76,7 @@ public final class DelayTargets implements DelayDestinations {
 
         @Override
         public boolean isFull() {
-            var pages = gate.getPagingStore();
-            return drops()
-                    || (pages != null
-                            && pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.FAIL
-                            && pages.isFull());
+            return drops() || (gate.getPagingStore() instanceof EnginePagingStore pages && pages.rejectsMessages());
         }
 
         @Override

@@ -36,6 +36,9 @@ public final class SeenMessages implements DeliveryPermit {
     /** The IDs of the messages that wait for a write of their own. */
     private final Set<Long> held = new HashSet<>();
 
+    /** Completes when those messages have been offered again, or their writes have failed. */
+    private volatile CompletableFuture<?> holdsEnded = CompletableFuture.completedFuture(true);
+
     private volatile SeenRange inherited = SeenRange.EMPTY;
     private volatile SeenRange wanted = SeenRange.EMPTY;
     private volatile SeenRange written = SeenRange.EMPTY;
@@ -102,8 +105,10 @@ public final class SeenMessages implements DeliveryPermit {
             wanted = wanted.extendedBeyond(paged.getPagedMessage());
             write();
         }
-        if ((permitted.contains(ref) && (held.isEmpty() || !held.contains(ref.getMessageID())))
-                || !(ref.isPaged() || ref.isDurable())) {
+        if (!held.isEmpty() && held.contains(ref.getMessageID())) {
+            return false;
+        }
+        if (permitted.contains(ref) || !(ref.isPaged() || ref.isDurable())) {
             return true;
         }
         awaitedWrites = pendingWrites;
@@ -114,25 +119,39 @@ public final class SeenMessages implements DeliveryPermit {
         return inherited.contains(ref) || engine.precedesLoss(ref);
     }
 
-    /** Holds back the deliveries of these messages until the write has ended. */
+    /** Holds back the deliveries of these messages until the write is durable. If it fails, the engine stops. */
     void holdUntil(List<MessageReference> refs, CompletableFuture<?> write) {
         var ids = refs.stream().map(MessageReference::getMessageID).toList();
+        var ended = new CompletableFuture<Boolean>();
         synchronized (queue) {
             held.addAll(ids);
-            pendingWrites++;
+            holdsEnded = CompletableFuture.allOf(holdsEnded, ended);
         }
         BackgroundTasks.whenDone(
                 write,
-                (_, _) -> engine.execute(queue, () -> {
-                    synchronized (queue) {
-                        ids.forEach(held::remove);
+                (_, failure) -> engine.execute(queue, () -> {
+                    if (failure == null) {
+                        synchronized (queue) {
+                            ids.forEach(held::remove);
+                        }
+                        queue.deliverAsync();
                     }
-                    deliverHeld();
+                    engine.execute(queue, () -> ended.complete(true)); // This follows the round of deliveries.
                 }));
     }
 
+    /** Messages that are held later do not count, or a stream of delayed messages would keep the task waiting. */
     @Override
     public void afterHeldDeliveries(Runnable task) {
+        var holds = holdsEnded;
+        if (holds.isDone()) {
+            afterRangeWrites(task);
+        } else {
+            BackgroundTasks.whenDone(holds, (_, _) -> engine.execute(queue, () -> afterRangeWrites(task)));
+        }
+    }
+
+    private void afterRangeWrites(Runnable task) {
         synchronized (queue) {
             if (awaitedWrites > 0) {
                 waiting.add(task);
@@ -236,10 +255,7 @@ public final class SeenMessages implements DeliveryPermit {
                 permitted = range;
             }
         }
-        deliverHeld();
-    }
 
-    private void deliverHeld() {
         queue.deliverAsync();
         engine.execute(queue, this::afterDeliveryRound);
     }
@@ -252,7 +268,7 @@ public final class SeenMessages implements DeliveryPermit {
             tasks = List.copyOf(waiting);
             waiting.clear();
         }
-        tasks.forEach(task -> engine.execute(queue, () -> afterHeldDeliveries(task)));
+        tasks.forEach(task -> engine.execute(queue, () -> afterRangeWrites(task)));
     }
 
     private void onFailure(Throwable failure) {

@@ -14,14 +14,13 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -80,8 +79,8 @@ final class DelayScheduler implements AutoCloseable {
     /** The uncounted buckets whose time had come at the start, each with the time after which messages must wait for it. */
     private final Map<Bucket, Long> overdue = new HashMap<>();
 
-    /** The places of the due messages that are on their way into a bucket. */
-    private final NavigableSet<DueOrder> expected = new ConcurrentSkipListSet<>();
+    /** The places of the due messages that are on their way into a bucket, with their numbers. Copies for a topic share a place. */
+    private final Map<DueOrder, Integer> expected = new ConcurrentSkipListMap<>();
 
     private volatile long startMillis;
     private long lastIdleNanos = System.nanoTime();
@@ -168,9 +167,9 @@ final class DelayScheduler implements AutoCloseable {
 
     /** Makes the messages after the given place wait until one for that place has arrived in its bucket. */
     void expect(DueOrder place, CompletableFuture<?> arrival) {
-        expected.add(place);
+        expected.merge(place, 1, Integer::sum);
         BackgroundTasks.whenDone(arrival, (_, _) -> {
-            expected.remove(place);
+            expected.computeIfPresent(place, (_, count) -> count == 1 ? null : count - 1);
             wake();
         });
     }
@@ -267,6 +266,7 @@ final class DelayScheduler implements AutoCloseable {
             overdue.putAll(resuming.overdue());
             interrupted = null;
         }
+        overdue.keySet().removeIf(bucket -> !counts.isUncounted(bucket) && !open.isCounting(bucket));
         var begun = clock.millis();
         openDue();
         var moreIsDue = moveDue();
@@ -283,8 +283,8 @@ final class DelayScheduler implements AutoCloseable {
     }
 
     private boolean moveDue() {
-        // An expected message enters the index before it leaves the set, so the set is read first.
-        var last = expected.stream().findFirst().orElse(DueOrder.END);
+        // An expected message enters the index before it leaves the map, so the map is read first.
+        var last = expected.keySet().stream().findFirst().orElse(DueOrder.END);
         var time = Math.min(clock.millis(), lastBeforeUncounted());
         return open.moveDue(last.min(DueOrder.after(time)).min(lastBeforeClosed()));
     }
@@ -397,7 +397,7 @@ final class DelayScheduler implements AutoCloseable {
             return false;
         }
         var queue = next.get();
-        overdue.remove(queue.bucket());
+
         var census = new BucketCounter(queue, index, planner);
         if (queue.bucket().isFine()) {
             open.open(queue, census);

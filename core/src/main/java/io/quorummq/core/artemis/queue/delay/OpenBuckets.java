@@ -108,6 +108,11 @@ final class OpenBuckets implements AutoCloseable {
         return open.values().stream().anyMatch(BucketWindow::isCounting);
     }
 
+    boolean isCounting(Bucket bucket) {
+        var window = open.get(bucket);
+        return window != null && window.isCounting();
+    }
+
     /** Returns whether a bucket can be opened for counting, in addition to those that are due. */
     boolean canOpenForCounting() {
         return open.size() <= BUCKETS_MAX;

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.artemis.engine.ProtocolTestClients;
 import io.quorummq.core.artemis.engine.SettableClock;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.message.NewMessage;
+import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +84,34 @@ final class OverdueOrderTest {
 
             assertThat(receive(engine, 401)).hasSize(401).startsWith("earlier");
         }
+    }
+
+    @Test
+    void nonDestructiveQueueKeepsOneCopyOfAMessageThatWaitedForTheBuckets() throws Exception {
+        try (var engine = TestEngine.with(home, "", EngineSettings.DEFAULT, clock)) {
+            engine.server()
+                    .createQueue(QueueConfiguration.of(ORDERS)
+                            .setRoutingType(RoutingType.ANYCAST)
+                            .setNonDestructive(true));
+            try (var clients = new ProtocolTestClients(engine);
+                    var session = clients.session(ProtocolTestClients.Protocol.CORE, Session.AUTO_ACKNOWLEDGE);
+                    var producer = session.createProducer(session.createQueue(ORDERS))) {
+                for (var delay : List.of(Duration.ofSeconds(70), Duration.ofMinutes(3))) {
+                    producer.setDeliveryDelay(delay.toMillis());
+                    producer.send(session.createTextMessage("after " + delay));
+                }
+            }
+
+            engine.restart(() -> clock.advance(Duration.ofMinutes(5)));
+            assertThat(countWhenAllAreDue(engine)).isEqualTo(2);
+            engine.restart();
+            assertThat(countWhenAllAreDue(engine)).isEqualTo(2);
+        }
+    }
+
+    private static long countWhenAllAreDue(TestEngine engine) {
+        var queue = engine.server().locateQueue(ORDERS);
+        return await().until(queue::getMessageCount, count -> count >= 2 && queue.getScheduledCount() == 0);
     }
 
     private static void send(TestEngine engine, List<NewMessage> messages) {

@@ -100,6 +100,15 @@ final class ClientCommandsIT {
             assertThat(archive).endsWith(".jsa");
             assertThat(Path.of("/proc/" + node.pid() + "/maps")).content().contains(archive);
             assertThat(node.err() + node.out()).doesNotContain("WARNING", "VM warning", "[error]");
+            var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+            var compiled = DistributionLauncher.run(
+                    new ProcessBuilder(jcmd, Long.toString(node.pid()), "Compiler.codelist"),
+                    directory,
+                    Duration.ofMinutes(1));
+            assertThat(compiled.out().lines().filter(line -> line.contains(" java.util.HashMap.getNode(")))
+                    .as("the second column is the tier, and code of tier 1 is never optimized")
+                    .isNotEmpty()
+                    .noneMatch(line -> line.matches("\\d+ 1 .*"));
         }
     }
 

@@ -66,7 +66,17 @@ final class ClassArchive {
             java(scratch, "-XX:DumpLoadedClassList=" + classes, "io.quorummq.Rehearsal");
             java(scratch, "-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + part);
         } else {
-            java(scratch, "-XX:AOTCacheOutput=" + part, "io.quorummq.Main", "demo", "--nodes", "1");
+            // With profiles from this run, a node would never optimize a method that the run's simple compiler has
+            // compiled.
+            java(
+                    scratch,
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:-AOTRecordTraining",
+                    "-XX:AOTCacheOutput=" + part,
+                    "io.quorummq.Main",
+                    "demo",
+                    "--nodes",
+                    "1");
         }
         if (isEmpty(part)) {
             throw failure(scratch);

@@ -67,7 +67,9 @@ final class CheckpointScheduler {
         if (store.filter(Store::redoing).isPresent()) {
             return false; // The request would do nothing, and only reset the counts.
         }
-        if (checkpoints.bytesSince() >= settings.checkpointLogBytes()
+        // Journal files are deleted in bursts, after which a checkpoint has the least to flush.
+        var isCheap = store.filter(Store::isCheckpointCheap).isPresent();
+        if (checkpoints.bytesSince() >= settings.checkpointLogBytes() / (isCheap ? 2 : 1)
                 || givesSpaceBack(store.map(Store::deletedBytes).orElse(0L))) {
             return true;
         }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ExitUtils;
@@ -38,6 +39,7 @@ public record LocalNodeContext(
         HaltHandler halt) {
     static {
         ClassReplacement.install(LocalNodeContext.class, ExitUtils.class, "PureJavaCrc32C");
+        ClassReplacement.install(LocalNodeContext.class, SegmentedRaftLogFormat.class, "SegmentedRaftLogOutputStream");
     }
 
     /**

@@ -27,7 +27,7 @@ import org.apache.ratis.util.TimeDuration;
  * @param stepDownWait how long a leader that has lost its majority waits before it starts another election
  * @param segmentBytes the size of one log file, which is the unit in which a purge frees space. Ratis keeps the
  *     newest two segments on the heap, where every garbage collection copies them
- * @param preallocatedBytes how far a segment is extended in advance, so that a write overwrites existing blocks and
+ * @param preallocatedBytes how far a segment is extended in advance while entries are small, so that a write overwrites existing blocks and
  *     its fsync is cheap. The entry that extends the segment waits for all of these zeros
  * @param keptCheckpoints the number of checkpoints before the newest one that the log still reaches back to, for a
  *     follower that returns soon

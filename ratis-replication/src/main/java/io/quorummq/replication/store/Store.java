@@ -34,6 +34,7 @@ public final class Store implements AutoCloseable {
     private final FileTable table;
     private final int blockBytes;
     private final ChangedFiles changed = new ChangedFiles();
+    private final FileLifetimes lifetimes = new FileLifetimes();
     private final List<DamageException> damagedManifests;
     private final Object unlinks = new Object();
     private final Set<FileId> heldDeleted = new LinkedHashSet<>();
@@ -66,7 +67,7 @@ public final class Store implements AutoCloseable {
                 List.of()));
         data = new DataFiles(disk, DataFiles.DIRECTORY, settings.openFilesMax());
         blockBytes = start.blockBytes();
-        writeback = new Writeback(data);
+        writeback = new Writeback(data, lifetimes);
         table = new FileTable(start.nextId(), start.files(), data, new BlockChecksums(blockBytes), changed, writeback);
         fence = start.fence();
         clockMillis = start.clockMillis();
@@ -211,6 +212,11 @@ public final class Store implements AutoCloseable {
         return changed.deletedBytes();
     }
 
+    /** Returns whether most of what was written since the last checkpoint has been deleted, so that one now would flush little. */
+    public boolean isCheckpointCheap() {
+        return lifetimes.haveMostlyEnded();
+    }
+
     /** Returns the names, ids and lengths of the files as of the last applied entry. */
     public FileTable table() {
         return table;
@@ -268,6 +274,7 @@ public final class Store implements AutoCloseable {
         if (applied.index() < 0) {
             throw new IllegalStateException("cannot take a checkpoint: no Raft log entry has been applied yet");
         }
+        lifetimes.checkpointBegins();
         var checkpoint = new Checkpoint(this, freeze(), changed.take(), data, disk);
         running = checkpoint;
         return checkpoint;

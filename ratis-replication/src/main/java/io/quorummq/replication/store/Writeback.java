@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Flushes growing files in small steps. A checkpoint or the operating system would otherwise flush tens of megabytes at
- * once, and the next fsync of the Raft log would wait behind them. Durability does not depend on this class, whose
+ * once, and the next fsync of the Raft log would wait behind them. Files that will {@linkplain FileLifetimes soon be deleted} are left alone. Durability does not depend on this class, whose
  * methods are called on the apply thread.
  */
 final class Writeback {
@@ -18,6 +18,7 @@ final class Writeback {
     static final long PERIOD_MILLIS = 100;
 
     private final DataFiles data;
+    private final FileLifetimes lifetimes;
     private final Map<FileId, Long> unflushedBytes = new HashMap<>();
     private final Set<FileId> grown = new HashSet<>();
 
@@ -27,18 +28,20 @@ final class Writeback {
     private long periodBegan;
     private volatile boolean isFlushing;
 
-    Writeback(DataFiles data) {
+    Writeback(DataFiles data, FileLifetimes lifetimes) {
         this.data = data;
+        this.lifetimes = lifetimes;
     }
 
     void written(FileId file, long bytes) {
-        if (unflushedBytes.merge(file, bytes, Long::sum) >= STEP_BYTES) {
+        if (!lifetimes.written(file, bytes) && unflushedBytes.merge(file, bytes, Long::sum) >= STEP_BYTES) {
             unflushedBytes.remove(file);
             grown.add(file);
         }
     }
 
     void deleted(FileId file) {
+        lifetimes.deleted(file);
         unflushedBytes.remove(file);
         grown.remove(file);
         due.remove(file);
@@ -46,6 +49,7 @@ final class Writeback {
 
     /** Starts to flush the files that are due, if a period has ended and the previous flush is complete. */
     void advance(long clockMillis, Executor background) {
+        lifetimes.advance(clockMillis);
         if (isFlushing || Math.abs(clockMillis - periodBegan) < PERIOD_MILLIS) {
             return;
         }

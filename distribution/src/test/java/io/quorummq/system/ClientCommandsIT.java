@@ -96,7 +96,8 @@ final class ClientCommandsIT {
         var launcher = DistributionLauncher.assembled(directory);
         var archive = launcher.run("class-archive").out().strip();
 
-        try (var node = RunningNode.start(launcher, directory)) {
+        var withAllCompilers = launcher.with(Map.of("QUORUMMQ_JAVA_OPTS", "-XX:TieredStopAtLevel=4"));
+        try (var node = RunningNode.start(withAllCompilers, directory)) {
             assertThat(archive).endsWith(".jsa");
             assertThat(Path.of("/proc/" + node.pid() + "/maps")).content().contains(archive);
             assertThat(node.err() + node.out()).doesNotContain("WARNING", "VM warning", "[error]");

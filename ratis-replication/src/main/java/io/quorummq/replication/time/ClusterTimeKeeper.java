@@ -30,10 +30,12 @@ public final class ClusterTimeKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTimeKeeper.class);
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
     /**
-     * The timeout for a member's response. A member that is slower or is powered off is ignored, and a leader that does
+     * The timeout for a member's response. A member that is slower or is powered off is ignored in that round, and a leader that does
      * not know the time starts serving this much later.
      */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private final String shard;
     private final UUID self;
@@ -67,14 +69,18 @@ public final class ClusterTimeKeeper {
 
     /**
      * Establishes the time for a new leadership. Must be called before the leader's first entry is written. It waits
-     * for responses only if this process does not know the time. A leader that is deposed in the meantime changes only
+     * for responses only if this process does not know the time, and then until a majority or a member that knows it has responded.
+     * The log's last time would be followed by a jump, which would cut the leases and delays short that began before it. A leader that is deposed in the meantime changes only
      * its own clock, which the next leader corrects.
      */
     void begin(Leadership begun) throws InterruptedException {
-        if (!clock.isRunning()) {
+        while (!clock.isRunning() && !begun.log().isFenced()) {
             var all = members.get();
-            var answers = new ClockResponses(all, new ClockCall.ClockQuery(begun.term(), false, 0));
-            settle(begun, all.size(), answers.awaitEnoughToBegin());
+            var clocks = new ClockResponses(all, new ClockCall.ClockQuery(begun.term(), false, 0)).awaitEnoughToBegin();
+            if (settle(begun, all.size(), clocks)) {
+                break;
+            }
+            Thread.sleep(RETRY_PAUSE);
         }
         synchronized (this) {
             leadership = begun;
@@ -130,13 +136,14 @@ public final class ClusterTimeKeeper {
         }
     }
 
-    private synchronized void settle(Leadership asking, int size, List<MemberClock> clocks) {
-        if (asking.log().isFenced()) {
-            return;
-        }
+    /** Returns whether the responses were enough to tell the time. */
+    private synchronized boolean settle(Leadership asking, int size, List<MemberClock> clocks) {
         var start = InitialClusterTime.of(
                 size, clocks.stream().map(MemberClock::time).toList());
-        clock.advanceTo(start.notBefore().orElse(clock.millis()));
+        if (asking.log().isFenced() || start.notBefore().isEmpty()) {
+            return false;
+        }
+        clock.advanceTo(start.notBefore().getAsLong());
         if (start.settled()) {
             clock.settle();
             LOG.info(
@@ -160,6 +167,7 @@ public final class ClusterTimeKeeper {
                     size,
                     clock.instant());
         }
+        return true;
     }
 
     private MemberClock own() {

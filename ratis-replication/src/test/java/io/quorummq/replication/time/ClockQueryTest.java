@@ -74,14 +74,28 @@ final class ClockQueryTest {
     }
 
     @Test
-    void leaderServesAfterTimeoutAndSettlesOnceMajorityResponds() throws Exception {
+    void leaderWaitsUntilMajorityResponds() throws Exception {
         answers.put(2, CompletableFuture.failedFuture(new IOException("restarting")));
+        answers.put(3, CompletableFuture.failedFuture(new IOException("restarting")));
+
+        var begun = inBackground(HeldLog.leadership(3));
+        await().until(() -> questions.size() > 2);
+        assertThat(begun).isNotDone();
+
+        answer(N2, new NodeTime(false, 0, NOON));
+        begun.get(10, TimeUnit.SECONDS);
+        assertThat(clock.isRunning()).isTrue();
+    }
+
+    @Test
+    void leaderServesWhileTwoClocksDisagreeAndSettlesOnceTheThirdResponds() throws Exception {
+        answer(N2, new NodeTime(false, 0, NOON + 2 * HOUR));
+        answers.put(3, CompletableFuture.failedFuture(new IOException("restarting")));
 
         time.begin(HeldLog.leadership(3));
-
         assertThat(clock.isRunning()).isFalse();
         assertThat(questions).noneMatch(ClockCall.ClockQuery::tells);
-        answer(N2, new NodeTime(false, 0, NOON + 2 * HOUR));
+
         answer(N3, new NodeTime(false, 0, NOON + HOUR));
         time.tick();
         assertThat(clock.isRunning()).isTrue();

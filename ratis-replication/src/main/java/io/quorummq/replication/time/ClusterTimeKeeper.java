@@ -2,6 +2,7 @@
 package io.quorummq.replication.time;
 
 import io.quorummq.core.thread.BackgroundTasks;
+import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.leadership.Leadership;
 import io.quorummq.replication.peer.PeerClient;
@@ -69,9 +70,9 @@ public final class ClusterTimeKeeper {
 
     /**
      * Establishes the time for a new leadership. Must be called before the leader's first entry is written. It waits
-     * for responses only if this process does not know the time, and then until a majority or a member that knows it has responded.
-     * The log's last time would be followed by a jump, which would cut the leases and delays short that began before it. A leader that is deposed in the meantime changes only
-     * its own clock, which the next leader corrects.
+     * for responses only if this process does not know the time, and then until a majority or a member that knows it has
+     * responded. The log's last time would be followed by a jump, which would cut short the leases and delays that began
+     * before it. A leader that is deposed in the meantime changes only its own clock, which the next leader corrects.
      */
     void begin(Leadership begun) throws InterruptedException {
         while (!clock.isRunning() && !begun.log().isFenced()) {
@@ -80,7 +81,7 @@ public final class ClusterTimeKeeper {
             if (settle(begun, all.size(), clocks)) {
                 break;
             }
-            Thread.sleep(RETRY_PAUSE);
+            Poller.SYSTEM.sleep(RETRY_PAUSE);
         }
         synchronized (this) {
             leadership = begun;

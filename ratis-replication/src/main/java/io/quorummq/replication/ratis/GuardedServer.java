@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.ratis;
 
+import io.quorummq.core.thread.Poller;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -28,11 +31,17 @@ import org.apache.ratis.util.ProtoUtils;
  * disabled. A node does not start with it enabled. Ordinary appends wait for their fsync without holding the lock.
  */
 final class GuardedServer {
+    private static final Duration APPLY_WAIT_MAX = Duration.ofSeconds(1);
+    private static final Duration APPLY_POLL_PERIOD = Duration.ofMillis(2);
+
     private final RaftServer server;
     private final ReentrantLock lock = new ReentrantLock();
 
     /** A term that Ratis has reached, and before which no append is still changing the log. */
     private volatile long settledTerm = -1;
+
+    /** Completes when the accepted appends have raised the commit index. The lock guards it. */
+    private CompletableFuture<?> appends = CompletableFuture.completedFuture(true);
 
     private GuardedServer(RaftServer server) {
         this.server = server;
@@ -73,6 +82,7 @@ final class GuardedServer {
         try {
             var reply = appendExclusively(division, RequestCorrections.withSafeCommitIndex(request));
             settledTerm = division.getInfo().getCurrentTerm();
+            appends = CompletableFuture.allOf(appends.exceptionally(_ -> null), reply);
             return reply.thenCompose(unflushed -> FlushedAppendReplies.whenFlushed(division, unflushed));
         } finally {
             lock.unlock();
@@ -98,9 +108,30 @@ final class GuardedServer {
         var division = division(notice.getServerRequest());
         lock.lock();
         try {
+            awaitAppliedConfiguration(division);
             return server.installSnapshot(RequestCorrections.withoutOutdatedConfiguration(division, notice));
         } finally {
             lock.unlock();
+        }
+    }
+
+    /**
+     * A notice and the applying of a configuration entry write the same temporary file, and the one that loses closes the
+     * group. The lock keeps further appends out. The wait ends if applying is paused for a transfer.
+     */
+    private void awaitAppliedConfiguration(RaftServer.Division division) throws InterruptedIOException {
+        try {
+            Poller.SYSTEM.until(
+                    APPLY_WAIT_MAX,
+                    APPLY_POLL_PERIOD,
+                    () -> appends.isDone()
+                            && division.getInfo().getLastAppliedIndex()
+                                    >= Math.min(
+                                            division.getRaftConf().getLogEntryIndex(),
+                                            division.getRaftLog().getLastCommittedIndex()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while a configuration was being applied");
         }
     }
 

@@ -9,6 +9,7 @@ import io.quorummq.replication.store.Entry;
 import io.quorummq.replication.store.FileTable;
 import io.quorummq.replication.store.LogPosition;
 import io.quorummq.replication.store.Store;
+import io.quorummq.replication.store.StoreFailureException;
 import io.quorummq.replication.store.StoreSettings;
 import io.quorummq.replication.store.TableHash;
 import java.io.IOException;
@@ -178,8 +179,12 @@ public final class StoreState implements ReplicatedState, Replica {
         if (now.store.redoing() || now.store.applied().equals(now.store.checkpointed())) {
             return CompletableFuture.completedFuture(now.store.checkpointed());
         }
-        var checkpoint = now.store.checkpoint();
-        return CompletableFuture.supplyAsync(() -> finish(now, checkpoint), now.background);
+        try {
+            var checkpoint = now.store.checkpoint();
+            return CompletableFuture.supplyAsync(() -> finish(now, checkpoint), now.background);
+        } catch (StoreFailureException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private static LogPosition finish(OpenStore opened, Checkpoint checkpoint) {

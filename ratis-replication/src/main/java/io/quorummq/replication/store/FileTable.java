@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * table, and any thread may read it.
  */
 public final class FileTable {
-    private final DataFiles data;
+    private final DeferredWrites data;
     private final BlockChecksums blockSums;
     private final ChangedFiles changed;
     private final Writeback writeback;
@@ -30,7 +30,7 @@ public final class FileTable {
     FileTable(
             FileId nextId,
             List<FileImage> images,
-            DataFiles data,
+            DeferredWrites data,
             BlockChecksums blockSums,
             ChangedFiles changed,
             Writeback writeback) {
@@ -180,6 +180,7 @@ public final class FileTable {
     private void removeFile(StoredFile file) {
         file.delete();
         files.remove(file.id());
+        data.deleted(file.id());
         changed.deleted(file.id(), file.zeroFrom());
         writeback.deleted(file.id());
     }

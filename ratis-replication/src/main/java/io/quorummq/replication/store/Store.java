@@ -23,13 +23,14 @@ import org.jspecify.annotations.Nullable;
  * {@link #tableHash} and {@link #logTruncatedAfter} must be called on the single apply thread. All other methods may be
  * called from any thread.
  *
- * <p>Applied bytes are only in the page cache. The state that survives a power failure is the newest finished
+ * <p>Applied bytes are only in memory or in the page cache. The state that survives a power failure is the newest finished
  * {@link Checkpoint}. At the next start, the log is replayed from the entry after it, over files that may already
  * contain newer bytes.
  */
 public final class Store implements AutoCloseable {
     private final Disk disk;
     private final DataFiles data;
+    private final DeferredWrites deferred;
     private final Writeback writeback;
     private final FileTable table;
     private final int blockBytes;
@@ -68,7 +69,9 @@ public final class Store implements AutoCloseable {
         data = new DataFiles(disk, DataFiles.DIRECTORY, settings.openFilesMax());
         blockBytes = start.blockBytes();
         writeback = new Writeback(data, lifetimes);
-        table = new FileTable(start.nextId(), start.files(), data, new BlockChecksums(blockBytes), changed, writeback);
+        deferred = new DeferredWrites(data, blockBytes);
+        table = new FileTable(
+                start.nextId(), start.files(), deferred, new BlockChecksums(blockBytes), changed, writeback);
         fence = start.fence();
         clockMillis = start.clockMillis();
         labels = start.labels();
@@ -173,7 +176,8 @@ public final class Store implements AutoCloseable {
 
     /**
      * Applies one committed entry. Positions must increase. Whether the entry takes effect depends only on its term and
-     * sequence number, so every replica decides alike. Any exception makes this replica fail permanently.
+     * sequence number, so every replica decides alike. Any exception makes this replica fail permanently. The store may keep the
+     * bytes of the entry, so the caller must not reuse them.
      */
     @SuppressWarnings("ReferenceEquality")
     public ApplyResult apply(LogPosition position, Entry entry) {
@@ -263,6 +267,8 @@ public final class Store implements AutoCloseable {
     /**
      * Captures the current state and returns the checkpoint that makes it durable, to be run outside the apply thread.
      * Only one checkpoint may run at a time.
+     *
+     * @throws StoreFailureException if the {@link DeferredWrites} fail
      */
     public Checkpoint checkpoint() {
         requireRedoFinished("checkpoint");
@@ -274,6 +280,7 @@ public final class Store implements AutoCloseable {
         if (applied.index() < 0) {
             throw new IllegalStateException("cannot take a checkpoint: no Raft log entry has been applied yet");
         }
+        orFail("checkpoint at " + applied, deferred::materializeAll);
         lifetimes.checkpointBegins();
         var checkpoint = new Checkpoint(this, freeze(), changed.take(), data, disk);
         running = checkpoint;

@@ -22,7 +22,7 @@ final class StoredFile {
     static final long LENGTH_MAX = 64L << 30;
 
     private final FileId id;
-    private final DataFiles data;
+    private final DeferredWrites data;
     private final BlockChecksums blockSums;
     private final int blockBytes;
     private final Object change = new Object();
@@ -41,7 +41,7 @@ final class StoredFile {
 
     private @Nullable FileImage image;
 
-    StoredFile(FileImage image, DataFiles data, BlockChecksums blockSums) {
+    StoredFile(FileImage image, DeferredWrites data, BlockChecksums blockSums) {
         id = image.id();
         name = image.name();
         length = image.length();

@@ -166,6 +166,7 @@ final class LocalDiskTest {
             builder.create(FileId.FIRST, new FileName("journal/a"));
             builder.write(FileId.FIRST, 0, ByteBuffer.allocate(200_000));
             store.apply(new LogPosition(1, 0), Entry.decode(builder.finish(1, 1, 0)));
+            store.checkpoint().finish();
             var bytes = Files.readAllBytes(directory.resolve("data/1"));
             bytes[100_000] ^= 1;
             Files.write(directory.resolve("data/1"), bytes);

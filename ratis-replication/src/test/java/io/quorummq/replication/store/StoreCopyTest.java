@@ -115,6 +115,7 @@ final class StoreCopyTest {
         source.write(source.create("journal"), 0, BLOCK_BYTES);
         var reported = new ArrayList<DamageException>();
         source.store.onDamage(reported::add);
+        source.store.checkpoint().finish();
         source.disk.flipBit("data/1", 5, 1);
         var image = source.store.image(ALL);
 

@@ -193,7 +193,7 @@ final class StoreSimulationModel {
                 var created = new FileId(nextId++);
                 live++;
                 builder.create(created, new FileName("d/" + created));
-                builder.write(created, random.nextInt(5), content(1 + random.nextInt(100)));
+                builder.write(created, random.nextBoolean() ? 0 : random.nextInt(5), content(1 + random.nextInt(100)));
                 return;
             }
             var file = new FileId(id);

@@ -150,6 +150,7 @@ final class StoreSimulationTest {
                 for (int i = 0; i < 60; i++) {
                     world.step();
                 }
+                world.finishCheckpoint();
                 long id = world.anyFile();
                 if (id == 0 || world.model.file(id).bytes.length == 0) {
                     return 0L;

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.connection.flow;
 
+import static io.netty.handler.flush.FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES;
+
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.AttributeKey;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
@@ -64,6 +67,8 @@ public final class IncomingFlowControl implements ActiveMQServerConnectionPlugin
         var throttle = new ReadThrottle(channel, connection::isAuthenticated, input, memory, nanoTicker);
         channel.attr(THROTTLE).set(throttle);
         channel.pipeline().addFirst(throttle);
+        // Artemis flushes each packet, also when the event loop already has the next.
+        channel.pipeline().addFirst(new FlushConsolidationHandler(DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
     }
 
     private @Nullable ProtocolInput inputOf(RemotingConnection connection, ChannelPipeline pipeline) {

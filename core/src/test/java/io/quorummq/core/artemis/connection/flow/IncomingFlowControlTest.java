@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.artemis.engine.RawProducer;
 import io.quorummq.core.artemis.engine.TestEngine;
@@ -27,7 +29,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CreateSessionMessage;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
@@ -74,6 +78,36 @@ final class IncomingFlowControlTest {
         observer.storage.complete(null);
         engine.close();
         threads.shutdownNow();
+    }
+
+    @Test
+    void packetsThatAreReadyTogetherShareOneFlush() throws Exception {
+        try (var factory = new ActiveMQConnectionFactory(url("tcp"));
+                var _ = factory.createConnection()) {
+            var connection = engine.server()
+                    .getRemotingService()
+                    .getConnections()
+                    .iterator()
+                    .next();
+            var channel = ((NettyConnection) connection.getTransportConnection()).getChannel();
+            var flushes = new AtomicInteger();
+            channel.eventLoop()
+                    .submit(() -> {
+                        channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+                            @Override
+                            public void flush(ChannelHandlerContext context) {
+                                flushes.incrementAndGet();
+                                context.flush();
+                            }
+                        });
+                        IntStream.range(0, 100)
+                                .forEach(_ -> channel.writeAndFlush(Unpooled.EMPTY_BUFFER, channel.voidPromise()));
+                    })
+                    .sync();
+
+            await().atMost(PATIENCE).until(() -> flushes.get() > 0);
+            assertThat(flushes).hasValueLessThan(10);
+        }
     }
 
     @ParameterizedTest

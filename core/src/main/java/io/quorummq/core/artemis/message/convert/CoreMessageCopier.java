@@ -9,6 +9,9 @@ import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 
 /** Copies stored core messages so that they can be modified for one consumer. */
 public final class CoreMessageCopier {
+    /** Room for the properties that a delivery adds. A buffer that has to grow is doubled and copied. */
+    private static final int HEAD_ROOM_BYTES = 1024;
+
     private CoreMessageCopier() {}
 
     /**
@@ -19,8 +22,12 @@ public final class CoreMessageCopier {
         if (!stored.isLargeMessage()) {
             return stored.copy();
         }
-        var copy = head(stored);
-        copy.getBodyBuffer().writeBytes(StoredBody.readStored(stored));
+        var bytes = Math.toIntExact(StoredBody.storedLength(stored));
+        var copy = new CoreMessage(stored.getMessageID(), bytes + stored.getEncodeSize() + HEAD_ROOM_BYTES);
+        copy.moveHeadersAndProperties(stored);
+        var body = copy.getBodyBuffer();
+        StoredBody.readStored(stored, body.byteBuf().array(), body.writerIndex(), bytes);
+        body.writerIndex(body.writerIndex() + bytes);
         return copy;
     }
 

@@ -105,10 +105,14 @@ public final class StoredBody {
 
     /** Returns all bytes of {@link #openStored}. */
     public static byte[] readStored(Message message) {
+        var bytes = new byte[Math.toIntExact(storedLength(message))];
+        readStored(message, bytes, 0, bytes.length);
+        return bytes;
+    }
+
+    static void readStored(Message message, byte[] into, int offset, int length) {
         try (var in = new DataInputStream(openStored(message))) {
-            var bytes = new byte[Math.toIntExact(storedLength(message))];
-            in.readFully(bytes);
-            return bytes;
+            in.readFully(into, offset, length);
         } catch (IOException e) {
             throw new UncheckedIOException("failed to read the body of message " + message.getMessageID(), e);
         }

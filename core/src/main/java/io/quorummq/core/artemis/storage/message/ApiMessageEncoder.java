@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage.message;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.Unpooled;
 import io.quorummq.core.artemis.message.convert.InternalProperties;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.MessageMetadata;
@@ -9,11 +12,14 @@ import io.quorummq.core.message.ReplyTo;
 import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.core.topic.PublishedMessage;
+import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.Message;
@@ -24,14 +30,19 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageIdHelper;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPIllegalStateException;
+import org.apache.activemq.artemis.protocol.amqp.util.NettyWritable;
+import org.apache.activemq.artemis.protocol.amqp.util.TLSEncode;
 import org.apache.qpid.proton.amqp.Binary;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.UnsignedByte;
 import org.apache.qpid.proton.amqp.UnsignedLong;
-import org.apache.qpid.proton.amqp.messaging.AmqpValue;
-import org.apache.qpid.proton.amqp.messaging.Data;
+import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
 import org.apache.qpid.proton.amqp.messaging.Header;
+import org.apache.qpid.proton.amqp.messaging.MessageAnnotations;
 import org.apache.qpid.proton.amqp.messaging.Properties;
+import org.apache.qpid.proton.amqp.messaging.Section;
+import org.apache.qpid.proton.codec.EncodingCodes;
+import org.apache.qpid.proton.codec.WritableBuffer;
 
 /**
  * Creates the stored form of the messages that API callers send. That form is an AMQP message as a JMS client would
@@ -42,6 +53,13 @@ import org.apache.qpid.proton.amqp.messaging.Properties;
  */
 @SuppressWarnings("JavaUtilDate") // proton-j requires java.util.Date.
 public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Function<String, TenantName> owners) {
+    private static final byte[] DATA_SECTION = {
+        EncodingCodes.DESCRIBED_TYPE_INDICATOR, EncodingCodes.SMALLULONG, 0x75, EncodingCodes.VBIN32
+    };
+    private static final byte[] TEXT_SECTION = {
+        EncodingCodes.DESCRIBED_TYPE_INDICATOR, EncodingCodes.SMALLULONG, 0x77, EncodingCodes.STR32
+    };
+
     /** Encodes a message for the queue at this address. Receivers see it under the id {@code shown}. */
     public Message forQueue(NewMessage message, long id, MessageId shown, SimpleString address) {
         return encode(message, id, shown, address, Map.of()).setRoutingType(RoutingType.ANYCAST);
@@ -85,19 +103,12 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
             metadata.annotation().ifPresent(text -> annotations.put(InternalProperties.SQS_ANNOTATION, text));
             properties = properties(metadata, labels);
         }
-        var encoded = AMQPStandardMessage.createMessage(
-                id,
-                0,
-                SimpleString.of(head.getReplyTo()),
-                header,
-                head,
-                null,
-                annotations,
-                properties.isEmpty() ? null : properties,
-                null,
-                message.isBase64()
-                        ? new Data(new Binary(Base64.getDecoder().decode(message.body())))
-                        : new AmqpValue(message.body()));
+        var sections = new ArrayList<Section>(List.of(header, new MessageAnnotations(annotations), head));
+        if (!properties.isEmpty()) {
+            sections.add(new ApplicationProperties(properties));
+        }
+        var encoded = new AMQPStandardMessage(0, bytesOf(sections, message), null);
+        encoded.setMessageID(id);
         if (shown.value() != id) {
             MessageMapper.setVisibleId(encoded, id, shown);
         }
@@ -105,6 +116,27 @@ public record ApiMessageEncoder(ActiveMQServer server, InstantSource clock, Func
             MessageIds.noteSender(encoded, message.sender());
         }
         return encoded.setAddress(address);
+    }
+
+    /** Appends the body as bytes, because Proton would encode a text one character at a time, and copy it twice. */
+    private static byte[] bytesOf(List<Section> head, NewMessage message) {
+        var isBinary = message.isBase64();
+        var body = isBinary
+                ? Base64.getDecoder().decode(message.body())
+                : message.body().getBytes(UTF_8);
+        var start = Unpooled.buffer();
+        var encoder = TLSEncode.getEncoder();
+        encoder.setByteBuffer(new NettyWritable(start));
+        try {
+            head.forEach(encoder::writeObject);
+        } finally {
+            encoder.setByteBuffer((WritableBuffer) null);
+        }
+        start.writeBytes(isBinary ? DATA_SECTION : TEXT_SECTION).writeInt(body.length);
+        return ByteBuffer.allocate(start.readableBytes() + body.length)
+                .put(start.nioBuffer())
+                .put(body)
+                .array();
     }
 
     private void setFields(MessageMetadata metadata, Header header, Properties head, long now) {

@@ -148,7 +148,12 @@ final class LauncherTest {
     @ParameterizedTest
     @ValueSource(strings = {"QUORUMMQ_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
     void collectorOfTheOperatorReplacesOurs(String variable) throws Exception {
-        assertThat(launch("run")).contains("-XX:+UseG1GC", "-XX:G1PeriodicGCInterval=", "-XX:MinHeapFreeRatio=");
+        assertThat(launch("run"))
+                .contains(
+                        "-XX:+UseG1GC",
+                        "-XX:G1PeriodicGCInterval=",
+                        "-XX:MinHeapFreeRatio=",
+                        "-XX:G1ExpandByPercentOfAvailable=");
         environment.put(variable, "-Xmx1g -XX:+UseZGC");
 
         for (var command : List.of("run", "bench", "check", "send")) {

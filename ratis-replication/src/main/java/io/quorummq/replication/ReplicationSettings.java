@@ -113,7 +113,7 @@ public record ReplicationSettings(
         var timeout = read.number(
                 "election-timeout-millis", defaults.electionTimeoutMin().toMillis(), 50, 60_000);
         var usual = defaults.withElectionTimeouts(Duration.ofMillis(timeout), Duration.ofMillis(2 * timeout));
-        var segment = read.number("log-segment-megabytes", usual.segmentBytes() / MEGABYTE, 8, 256);
+        var segment = read.number("log-segment-megabytes", usual.segmentBytes() / MEGABYTE, 4, 256);
         var kept = read.integer("kept-checkpoints", usual.keptCheckpoints(), 0, 1_000);
         var checkpointLog = read.number("checkpoint-log-megabytes", usual.checkpointLogBytes() / MEGABYTE, 1, 16_384);
         var followerLag = read.number("follower-lag-millis", usual.followerLag().toMillis(), 0, 200);

@@ -25,7 +25,7 @@ final class ReplicationSettingsTest {
 
         assertThat(settings.raft().electionTimeoutMin()).isEqualTo(Duration.ofMillis(500));
         assertThat(settings.raft().electionTimeoutMax()).isEqualTo(Duration.ofSeconds(1));
-        assertThat(settings.raft().segmentBytes()).isEqualTo(8L << 20);
+        assertThat(settings.raft().segmentBytes()).isEqualTo(4L << 20);
         assertThat(settings.raft().keptCheckpoints()).isEqualTo(1);
         assertThat(settings.raft().checkpointLogBytes()).isEqualTo(64L << 20);
         assertThat(settings.raft().checkpointInterval()).isEqualTo(Duration.ofMinutes(1));

@@ -95,7 +95,7 @@ public record RaftSettings(
                 Duration.ofMillis(1000),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(2),
-                8L << 20,
+                4L << 20,
                 512L << 10,
                 1,
                 64L << 20,

@@ -17,8 +17,13 @@ final class DeferredWrites {
     /** A file is written when this many blocks have been deferred since its creation, which is 16 MB by default. */
     static final int WINDOW_BLOCKS = 256;
 
+    /** The window is smaller on a small heap, because each shard has its own. */
+    private static final int WINDOWS_IN_HEAP = 128;
+
     private final DataFiles data;
+    private final Writeback writeback;
     private final int blockBytes;
+    private final long windowBytes;
 
     /** The order of the ids is that of creation. */
     private final ConcurrentNavigableMap<FileId, DeferredFile> files = new ConcurrentSkipListMap<>();
@@ -35,8 +40,11 @@ final class DeferredWrites {
         }
     }
 
-    DeferredWrites(DataFiles data, int blockBytes) {
+    DeferredWrites(DataFiles data, Writeback writeback, int blockBytes) {
         this.data = data;
+        this.writeback = writeback;
+        windowBytes =
+                Math.min((long) WINDOW_BLOCKS * blockBytes, Runtime.getRuntime().maxMemory() / WINDOWS_IN_HEAP);
         this.blockBytes = blockBytes;
     }
 
@@ -107,7 +115,7 @@ final class DeferredWrites {
     private void advance(int bytes) {
         deferredBytes += bytes;
         for (var oldest : files.entrySet()) {
-            if (deferredBytes - oldest.getValue().deferredBefore() <= (long) WINDOW_BLOCKS * blockBytes) {
+            if (deferredBytes - oldest.getValue().deferredBefore() <= windowBytes) {
                 return;
             }
             materialize(oldest.getKey());
@@ -121,6 +129,7 @@ final class DeferredWrites {
             data.create(file);
             deferred.pieces().forEach((offset, piece) -> data.write(file, offset, piece.duplicate()));
             files.remove(file);
+            writeback.materialized(file, deferred.length());
         }
     }
 }

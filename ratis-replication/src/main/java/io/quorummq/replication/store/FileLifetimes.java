@@ -36,7 +36,12 @@ final class FileLifetimes {
         file.bytesSinceCheckpoint += bytes;
         writtenBytes += bytes;
         survivingBytes += bytes;
-        return areShort && isYoung(file);
+        return isExpectedToEnd(id);
+    }
+
+    synchronized boolean isExpectedToEnd(FileId id) {
+        var file = recent.get(id);
+        return areShort && file != null && isYoung(file);
     }
 
     synchronized void deleted(FileId id) {

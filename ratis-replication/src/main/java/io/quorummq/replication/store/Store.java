@@ -69,7 +69,7 @@ public final class Store implements AutoCloseable {
         data = new DataFiles(disk, DataFiles.DIRECTORY, settings.openFilesMax());
         blockBytes = start.blockBytes();
         writeback = new Writeback(data, lifetimes);
-        deferred = new DeferredWrites(data, blockBytes);
+        deferred = new DeferredWrites(data, writeback, blockBytes);
         table = new FileTable(
                 start.nextId(), start.files(), deferred, new BlockChecksums(blockBytes), changed, writeback);
         fence = start.fence();

@@ -40,6 +40,13 @@ final class Writeback {
         }
     }
 
+    /** A file could not be flushed while its writes were {@linkplain DeferredWrites deferred}. */
+    void materialized(FileId file, long bytes) {
+        if (bytes >= STEP_BYTES && !lifetimes.isExpectedToEnd(file)) {
+            grown.add(file);
+        }
+    }
+
     void deleted(FileId file) {
         lifetimes.deleted(file);
         unflushedBytes.remove(file);

@@ -68,12 +68,30 @@ final class DeferredWritesTest {
     @Test
     void smallPieceOfLargeEntryCountsAsTheWholeEntry() {
         var entry = ByteBuffer.allocate((DeferredWrites.WINDOW_BLOCKS + 1) * BLOCK);
-        var data = new DeferredWrites(new DataFiles(disk, "data", 2), BLOCK);
+        var files = new DataFiles(disk, "data", 2);
+        var data = new DeferredWrites(files, new Writeback(files, new FileLifetimes()), BLOCK);
 
         data.create(FILE);
         data.write(FILE, 0, entry.slice(0, BLOCK));
 
         assertThat(disk.bytes("data/" + FILE)).hasSize(BLOCK);
+    }
+
+    @Test
+    void fileIsFlushedAheadOfTheCheckpointOnceItIsWritten() {
+        var files = new DataFiles(disk, "data", 2);
+        var writeback = new Writeback(files, new FileLifetimes());
+        var data = new DeferredWrites(files, writeback, Writeback.STEP_BYTES / 16);
+        var synced = new ArrayList<String>();
+        disk.onSync(synced::add);
+        data.create(FILE);
+        data.write(FILE, 0, ByteBuffer.allocate(Writeback.STEP_BYTES));
+
+        data.materializeAll();
+        writeback.advance(Writeback.PERIOD_MILLIS, Runnable::run);
+        writeback.advance(2 * Writeback.PERIOD_MILLIS, Runnable::run);
+
+        assertThat(synced).containsExactly("data/" + FILE);
     }
 
     @Test

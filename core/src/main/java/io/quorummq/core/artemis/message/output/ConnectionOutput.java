@@ -182,6 +182,7 @@ public final class ConnectionOutput extends ChannelOutboundHandlerAdapter {
         afterWrites(() -> {
             reserved.add(new ReservedDelivery(consumer, bytes, whenSent));
             channel.flush();
+            channel.unsafe().flush(); // The pipeline only schedules its flush.
             measure();
         });
     }

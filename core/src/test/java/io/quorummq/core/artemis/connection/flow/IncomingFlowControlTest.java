@@ -83,7 +83,7 @@ final class IncomingFlowControlTest {
     @Test
     void packetsThatAreReadyTogetherShareOneFlush() throws Exception {
         try (var factory = new ActiveMQConnectionFactory(url("tcp"));
-                var _ = factory.createConnection()) {
+                var _ = factory.createConnection(TestEngine.CREDENTIAL.secretId(), TestEngine.CREDENTIAL.secretKey())) {
             var connection = engine.server()
                     .getRemotingService()
                     .getConnections()

@@ -157,7 +157,7 @@ final class LauncherTest {
         environment.put(variable, "-Xmx1g -XX:+UseZGC");
 
         for (var command : List.of("run", "bench", "check", "send")) {
-            assertThat(launch(command)).doesNotContain("UseG1GC", "UseSerialGC");
+            assertThat(launch(command)).doesNotContain("UseG1GC", "UseSerialGC", "-XX:G1");
         }
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.time;
 
+import io.quorummq.core.LogLimiter;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.Member;
@@ -37,6 +38,7 @@ public final class ClusterTimeKeeper {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+    private static final Duration SILENT_WAIT_MAX = Duration.ofSeconds(5);
 
     private final String shard;
     private final UUID self;
@@ -45,6 +47,7 @@ public final class ClusterTimeKeeper {
     private final PeerClient peers;
     private final LeaderClockMonitor wrongClock;
     private final LongSupplier nanoTicker;
+    private final LogLimiter waitWarnings;
 
     private @Nullable Leadership leadership;
     private @Nullable CompletableFuture<List<MemberClock>> asking;
@@ -66,6 +69,7 @@ public final class ClusterTimeKeeper {
         this.peers = peers;
         this.wrongClock = wrongClock;
         this.nanoTicker = nanoTicker;
+        waitWarnings = new LogLimiter(Duration.ofMinutes(1), nanoTicker);
     }
 
     /**
@@ -75,11 +79,19 @@ public final class ClusterTimeKeeper {
      * before it. A leader that is deposed in the meantime changes only its own clock, which the next leader corrects.
      */
     void begin(Leadership begun) throws InterruptedException {
+        var warnAt = nanoTicker.getAsLong() + SILENT_WAIT_MAX.toNanos();
         while (!clock.isRunning() && !begun.log().isFenced()) {
             var all = members.get();
             var clocks = new ClockResponses(all, new ClockCall.ClockQuery(begun.term(), false, 0)).awaitEnoughToBegin();
             if (settle(begun, all.size(), clocks)) {
                 break;
+            }
+            if (nanoTicker.getAsLong() - warnAt >= 0 && waitWarnings.allows()) {
+                LOG.warn(
+                        "Shard {}: the new leader does not serve until a majority of its {} members has told the time. So far, only {} did",
+                        shard,
+                        all.size(),
+                        clocks.stream().map(MemberClock::label).toList());
             }
             Poller.SYSTEM.sleep(RETRY_PAUSE);
         }

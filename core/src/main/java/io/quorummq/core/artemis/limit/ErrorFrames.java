@@ -37,7 +37,17 @@ final class ErrorFrames {
     static void send(String protocol, Channel channel, LimitExceededException error, boolean isConnecting) {
         if (STOMP.equals(protocol) || isMqtt(protocol)) {
             var frame = STOMP.equals(protocol) ? stomp(error) : mqtt(error, isMqtt5(channel), isConnecting);
+            sendLast(channel, frame);
+        }
+    }
+
+    /** The pipeline only schedules its flush, which would let Artemis' own error follow this one. */
+    private static void sendLast(Channel channel, byte[] frame) {
+        if (channel.eventLoop().inEventLoop()) {
             var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(frame)).addListener(ChannelFutureListener.CLOSE);
+            channel.unsafe().flush();
+        } else {
+            channel.eventLoop().execute(() -> sendLast(channel, frame));
         }
     }
 

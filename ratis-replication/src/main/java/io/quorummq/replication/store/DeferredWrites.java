@@ -58,6 +58,7 @@ final class DeferredWrites {
     }
 
     /** Writes the bytes, which the caller must never modify. */
+    @SuppressWarnings({"ByteBufferBackingArray", "ReferenceEquality"}) // The whole array counts, and only once.
     void write(FileId file, long offset, ByteBuffer bytes) {
         var deferred = files.get(file);
         if (deferred != null

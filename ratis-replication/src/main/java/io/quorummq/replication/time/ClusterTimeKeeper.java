@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.time;
 
-import io.quorummq.core.LogLimiter;
 import io.quorummq.core.thread.BackgroundTasks;
 import io.quorummq.core.thread.Poller;
 import io.quorummq.replication.identity.Member;
@@ -39,6 +38,7 @@ public final class ClusterTimeKeeper {
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
     private static final Duration SILENT_WAIT_MAX = Duration.ofSeconds(5);
+    private static final Duration WARNING_PERIOD = Duration.ofMinutes(1);
 
     private final String shard;
     private final UUID self;
@@ -47,7 +47,6 @@ public final class ClusterTimeKeeper {
     private final PeerClient peers;
     private final LeaderClockMonitor wrongClock;
     private final LongSupplier nanoTicker;
-    private final LogLimiter waitWarnings;
 
     private @Nullable Leadership leadership;
     private @Nullable CompletableFuture<List<MemberClock>> asking;
@@ -69,7 +68,6 @@ public final class ClusterTimeKeeper {
         this.peers = peers;
         this.wrongClock = wrongClock;
         this.nanoTicker = nanoTicker;
-        waitWarnings = new LogLimiter(Duration.ofMinutes(1), nanoTicker);
     }
 
     /**
@@ -86,7 +84,8 @@ public final class ClusterTimeKeeper {
             if (settle(begun, all.size(), clocks)) {
                 break;
             }
-            if (nanoTicker.getAsLong() - warnAt >= 0 && waitWarnings.allows()) {
+            if (nanoTicker.getAsLong() - warnAt >= 0) {
+                warnAt = nanoTicker.getAsLong() + WARNING_PERIOD.toNanos();
                 LOG.warn(
                         "Shard {}: the new leader does not serve until a majority of its {} members has told the time. So far, only {} did",
                         shard,

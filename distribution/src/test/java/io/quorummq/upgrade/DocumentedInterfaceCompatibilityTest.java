@@ -47,6 +47,9 @@ final class DocumentedInterfaceCompatibilityTest {
     /** These keys only selected the behavior of clusters from before 0.5.0. */
     private static final Set<String> REMOVED_KEYS = Set.of("check-remote-sends", "split-spreads-tenants");
 
+    /** The defaults that the changelog of 0.6.0 changes. */
+    private static final Map<String, String> NEW_DEFAULTS = Map.of("log-segment-megabytes", "4");
+
     /** The commands that have moved to {@code quorummq-test}, which has their options. */
     private static final Pattern TEST_TOOL =
             Pattern.compile("quorummq (torture|bench (backlog|failover|queues|scale|split|standby))\\b.*");
@@ -124,7 +127,7 @@ final class DocumentedInterfaceCompatibilityTest {
             var unset = settings(plugin, Map.of());
             if (!words.get(2).equals("-")) {
                 differences
-                        .assertThat(settings(plugin, Map.of(key, words.get(2))))
+                        .assertThat(settings(plugin, Map.of(key, NEW_DEFAULTS.getOrDefault(key, words.get(2)))))
                         .as(line)
                         .isEqualTo(unset);
             }

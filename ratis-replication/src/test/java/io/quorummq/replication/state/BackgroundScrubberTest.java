@@ -58,6 +58,7 @@ final class BackgroundScrubberTest {
                         List.of(
                                 new FileOperation.Create(FileId.FIRST, new FileName("journal/one")),
                                 new FileOperation.Write(FileId.FIRST, 0, bytes))));
+        store.checkpoint().finish();
         scrubbing = new BackgroundScrubber(
                 "0",
                 () -> store,

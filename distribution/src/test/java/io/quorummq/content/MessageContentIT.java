@@ -20,7 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Searches for messages that are confirmed but not delivered as they were sent; see docs/internals/content-testing.md. */
+/**
+ * Searches for messages that are confirmed but not delivered as they were sent. A round sends six batches to a node
+ * with two shards, kills and restarts it, and receives every message over each protocol. The test encodes and decodes
+ * AMQP itself, so that a fault in Proton cannot hide.
+ *
+ * <p>{@code distribution/src/test/README.md} describes its system properties.
+ */
 @LongGroup.Seeds
 @LongGroup.Limits
 final class MessageContentIT {

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks generated messages and selectors on one node; see docs/internals/content-testing.md. */
+/**
+ * Checks on one node that generated AMQP messages keep their bytes on every path, and that every kind of consumer gets
+ * exactly the messages that match its selector. {@code -Dquorummq.test.content.scale=} multiplies its cases.
+ */
 @Tag("slow")
 @LongGroup.Seeds
 final class MessageFidelityTest {

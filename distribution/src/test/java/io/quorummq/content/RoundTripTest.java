@@ -17,7 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that a message that a client sends on is a new message; see docs/internals/content-testing.md. */
+/**
+ * Checks that a message that a client sends on is a new message, for each producer, forwarder and history. It also
+ * copies messages by name between protocols, as integration frameworks do. List each new property that the broker adds
+ * in {@code AddedFields}.
+ *
+ * <p>A failure is listed as {@code producer>forwarder>consumer@destination/history}, and that of a copy as
+ * {@code producer>receiver+sender@destination/history}.
+ */
 @Tag("slow")
 final class RoundTripTest {
     @TempDir

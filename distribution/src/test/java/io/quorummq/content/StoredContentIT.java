@@ -20,7 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that the current build delivers the generated messages that a release confirmed before it was killed. */
+/**
+ * Tests that the current build delivers the generated messages that a release confirmed before it was killed.
+ *
+ * <p>The recordings lack the messages that the release itself lost or corrupted, and the comparison ignores the fields
+ * that it changed, which {@code ReleaseFaults} names.
+ */
 @LongGroup.Upgrade
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @SuppressWarnings("try")

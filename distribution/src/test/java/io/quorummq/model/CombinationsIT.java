@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs generated combinations of features on one shard and on a spread tenant, and compares both with the model.
- * docs/internals/combination-testing.md describes its system properties.
+ * {@code distribution/src/test/README.md} describes its system properties.
  */
 @LongGroup.Seeds
 final class CombinationsIT {

@@ -24,7 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the same generated MQTT scenarios on Mosquitto and on the product; see docs/internals/mqtt-comparison.md. */
+/**
+ * Runs the same generated MQTT scenarios on Mosquitto and on the product. Two correct brokers need not send the same
+ * packets, so {@code Specification} works out which ones each must and may send. Any deviation of the product fails the
+ * test. Mosquitto checks the model, apart from its own faults, which {@code MosquittoFault} lists.
+ *
+ * <p>{@code distribution/src/test/README.md} describes its system properties.
+ */
 final class MosquittoComparisonIT {
     static final String PROPERTY = "quorummq.test.mqtt.";
 

@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Tests that delayed messages, of which only a few fit in memory, reach clients of all protocols on time and never
  * early. Leaders and the whole cluster are killed while the messages are sent and while they become due.
- * docs/internals/load-generator.md has the command for a longer run.
+ *
+ * <p>For a longer run, set these properties after {@code quorummq.test.}: {@code messages=2700000}, {@code rate=2000}
+ * per second, {@code delay-from=1800} and {@code delay-to=3600} in seconds, {@code delay-heap=512m}, and
+ * {@code java-options=-XX:TieredStopAtLevel=4}. The test itself needs 125 bytes per message.
  */
 @LongGroup.Failover
 final class DelayFailoverIT {

@@ -17,7 +17,11 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a release of the Helm chart through its life on a real control plane, while a client sends messages. */
+/**
+ * Takes a release of the Helm chart through its life on a real control plane, while a client sends messages. It scales
+ * the release, upgrades it while a pod has lost its volume, and rolls back a broken upgrade. It fails if a node is
+ * stopped while another is unavailable, or if a confirmed message is missing.
+ */
 final class HelmScenario {
     private static final Logger LOG = LoggerFactory.getLogger(HelmScenario.class);
     private static final Duration STEP_MAX = Duration.ofMinutes(10);

@@ -22,6 +22,10 @@ import org.slf4j.LoggerFactory;
  * Repeats the same work under ever new names on nodes that never restart, and checks that their usage levels off. A new
  * leader has a new engine, which would hide the leaks of the old one. Shard 0 therefore keeps its leader, while that of
  * shard 1 changes in every cycle.
+ *
+ * <p>It fails if the median heap, native memory, thread count, descriptor count, disk usage or CPU time per message in
+ * the last quarter of the run is more than 10% above that in the second. {@code -Dquorummq.test.soak.minutes=} sets its
+ * length.
  */
 @LongGroup.Soak
 final class SoakIT {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,17 +26,21 @@ import org.junit.jupiter.api.Test;
  */
 final class UpstreamFingerprintTest {
     private static final Path FINGERPRINTS = Path.of("src/test/resources/upstream/fingerprints.txt");
-    private static final Path PAGE = Path.of("../docs/internals/upstream-dependencies.md");
     private static final List<String> MODULES = List.of("core/gateway", "core", "core/openwire", "ratis-replication");
-    private static final Pattern FIELD_ACCESS = Pattern.compile("(?:Artemis|OpenWire|Ratis)Fields\\.[A-Z]");
+    private static final List<Class<?>> FIELD_TABLES =
+            List.of(ArtemisFields.class, OpenWireFields.class, RatisFields.class);
+    private static final Pattern COMMENTED_FIELD =
+            Pattern.compile("\\*/\\s+(?:public )?static final (?:PrivateField|VarHandle) ");
+    private static final Pattern CLASS_COMMENT = Pattern.compile("^/\\*\\*.*?\\*/", Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern LIBRARY = Pattern.compile("Artemis|Proton|Ratis");
 
     /** Every private field adds to the cost of an upgrade. Lower this number when one is removed, and never raise it lightly. */
     private static final int PRIVATE_FIELDS_MAX = 89;
 
     private static final Bytecode BYTECODE = new Bytecode();
     private static final List<Entry> RECORDED = new ArrayList<>();
-    /** Our classes that access a private field. */
-    private static final Set<String> FIELD_USERS = new TreeSet<>();
+    /** The source of each of our classes that lists private fields or replaces an upstream method. */
+    private static final Map<String, String> SOURCES = new TreeMap<>();
     /** The upstream methods that each of our classes replaces. */
     private static final Map<String, Set<String>> REPLACED_METHODS = new TreeMap<>();
 
@@ -65,12 +68,13 @@ final class UpstreamFingerprintTest {
 
     private static void scan(String className, String source) {
         var simpleName = Path.of(className).getFileName().toString();
-        if (FIELD_ACCESS.matcher(source).find()) {
-            FIELD_USERS.add(simpleName);
+        if (FIELD_TABLES.stream().anyMatch(table -> table.getSimpleName().equals(simpleName))) {
+            SOURCES.put(simpleName, source);
         }
         var methods = source.contains("import org.apache.") ? BYTECODE.methodsReplacedBy(className) : Set.<String>of();
         if (!methods.isEmpty()) {
             REPLACED_METHODS.put(simpleName, methods);
+            SOURCES.put(simpleName, source);
         }
     }
 
@@ -125,7 +129,7 @@ final class UpstreamFingerprintTest {
     /** Returns the fields that the product accesses, as {@code a.B#count}. */
     private static List<String> privateFields() throws IllegalAccessException {
         var fields = new ArrayList<String>();
-        for (var table : List.of(ArtemisFields.class, OpenWireFields.class, RatisFields.class)) {
+        for (var table : FIELD_TABLES) {
             for (var constant : table.getDeclaredFields()) {
                 constant.setAccessible(true);
                 var value = constant.get(null);
@@ -142,13 +146,25 @@ final class UpstreamFingerprintTest {
     }
 
     @Test
-    void pageExplainsEveryClassThatUsesInternals() throws IOException {
-        var page = Files.readString(PAGE);
-        var users = new TreeSet<>(FIELD_USERS);
-        users.addAll(REPLACED_METHODS.keySet());
-        users.removeIf(user -> page.contains("`" + user + "`"));
+    void everyPrivateFieldHasCommentWithItsReason() throws IllegalAccessException {
+        var commented = FIELD_TABLES.stream()
+                .map(table -> SOURCES.get(table.getSimpleName()))
+                .flatMap(source -> COMMENTED_FIELD.matcher(source).results());
 
-        assertThat(FIELD_USERS).contains("VoteDurability", "DepageLock");
-        assertThat(users).as("classes that have no row in %s", PAGE).isEmpty();
+        assertThat(commented.count())
+                .as("private fields whose declaration has a Javadoc comment")
+                .isEqualTo(privateFields().size());
+    }
+
+    @Test
+    void everyClassThatReplacesUpstreamMethodsSaysSo() {
+        var unexplained = REPLACED_METHODS.keySet().stream().filter(user -> {
+            var comment = CLASS_COMMENT.matcher(SOURCES.get(user));
+            return !comment.find() || !LIBRARY.matcher(comment.group()).find();
+        });
+
+        assertThat(unexplained)
+                .as("classes whose Javadoc does not say what they replace in Artemis, Proton or Ratis")
+                .isEmpty();
     }
 }

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the messages of one address to its pages in batches, and completes a batch when the Raft log has committed it.
- * No thread waits for the commit, so the batches of many addresses can share the same log entries.
+ * No thread waits for the commit, so the batches of many addresses can share the same log entries. It replaces Artemis'
+ * timed writer, which blocks until each batch is synced.
  *
  * <p>A batch consists of the messages that arrived while the paging thread was busy or the address had the maximum
  * number of batches in flight. Messages count as pending, and hold their senders' credits, until their batch is

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The paging store of one address, backed by replicated files. A paged message is acknowledged to its sender, and
- * becomes visible to consumers, only once its write is committed.
+ * becomes visible to consumers, only once its write is committed. It installs a {@link PageWriter} in place of Artemis'
+ * writer.
  */
 final class ReplicatedPagingStore extends EnginePagingStore implements PageWriter.AddressPages {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedPagingStore.class);

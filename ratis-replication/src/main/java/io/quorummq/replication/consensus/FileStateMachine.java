@@ -101,6 +101,7 @@ final class FileStateMachine extends BaseStateMachine {
                         IOException.class);
     }
 
+    /** Ratis requires the state machine to make the transitions around a snapshot transfer itself. */
     @Override
     public void pause() {
         getLifeCycle().transition(LifeCycle.State.PAUSING);

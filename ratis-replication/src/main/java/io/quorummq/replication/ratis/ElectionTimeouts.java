@@ -177,6 +177,10 @@ public final class ElectionTimeouts implements DivisionProperties {
         return millis(minMillis);
     }
 
+    /**
+     * Ratis holds the division's monitor only when it checks whether a leader has lost its majority, where the leader's
+     * own pause must be added. It reads the same value to decide how long to sleep, where the pause must not count.
+     */
     @Override
     public TimeDuration maxRpcTimeout() {
         return millis(usualMaxMillis() + (Thread.holdsLock(division) ? ownPauseMillis() : 0));

@@ -16,6 +16,10 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs three replicas with the production state machine, files, fence and log writer on simulated disks and a simulated
  * Raft log. {@code -Dquorummq.test.seed=} repeats a run, and {@code -Dquorummq.test.simulation.steps=} sets its length.
+ *
+ * <p>After each step, the files of a replica equal those of a model, every acknowledged entry has taken effect, and the
+ * effective entries of a term are a prefix of what its only writer sent. A disk that falsely reports an fsync must
+ * cause a failure, which tests the simulation itself.
  */
 @LongGroup.Seeds
 final class ConsensusSimulationTest {

@@ -32,6 +32,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 /**
  * Races Raft requests from mock peers against real nodes. {@code -Dquorummq.test.race.rounds=} sets the length of the
  * run. The seed fixes the random choices, but not the scheduling of threads.
+ *
+ * <p>The simulations replace Ratis, so this checks its election safety, leader completeness, log matching and
+ * configurations. The mock peers never acknowledge the entries of the node itself, and a restart is a clean stop.
  */
 @Tag("slow")
 @Isolated("changes the log level")

@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An acceptor that binds no port and serves the connections that the gateway passes to it. They run on the acceptor's
- * own threads, and therefore close when it stops.
+ * own threads, and therefore close when it stops. It replaces the methods of Artemis' acceptor that assume a port of
+ * its own.
  */
 final class GatewayAcceptor extends NettyAcceptor implements LocalAcceptor {
     /** The objects that Artemis passes to each acceptor. */

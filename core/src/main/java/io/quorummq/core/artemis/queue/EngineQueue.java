@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What both kinds of queue share: the operator's pause, a {@link Quarantine}, a ledger, linear-time selectors, and a
- * {@link DepartureHandler} that decides how a message leaves.
+ * {@link DepartureHandler} that decides how a message leaves. Artemis' own expiry and dead-lettering are replaced,
+ * because they route under the queue's monitor.
  */
 public abstract class EngineQueue extends QueueImpl implements BalancedQueue, DeliveryPermit.Source, ReadAheadOverhead {
     final ActiveMQServer server;

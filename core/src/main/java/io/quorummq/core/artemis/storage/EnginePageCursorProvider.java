@@ -12,7 +12,10 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServerLogger;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks which paged messages the queues of one address have consumed. */
+/**
+ * Tracks which paged messages the queues of one address have consumed. It replaces Artemis' deletion of pages, which
+ * stops at an unreadable large message.
+ */
 @SuppressWarnings("this-escape") // The receivers only keep the reference.
 public class EnginePageCursorProvider extends PageCursorProviderImpl {
     private final PagingStore store;

@@ -9,8 +9,15 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the control plane through random {@link History histories}. A failure names the seed that repeats it as the first
- * history.
+ * Runs the control plane through random {@link History histories}. A failure names the seed that repeats it as the
+ * first history.
+ *
+ * <p>A history has concurrent commands, lost and repeated calls, full disks, and crashes around each commit and file
+ * change. Adding and removing nodes, automatic splits, backups, outboxes and credentials are not part of it.
+ * {@code SimulatedOwnership} and {@code SimulatedSplitEngine} repeat rules of the engine, and must change with them.
+ *
+ * <p>{@code -Dquorummq.test.simulation.histories=} sets the number of histories, and
+ * {@code -Dquorummq.test.simulation.trace=} the number of events that a failure prints.
  */
 @LongGroup.Seeds
 class ControlPlaneSimulationTest {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Tests the simulation itself: it compiles the control plane without one safety check, and expects a violation. Some
  * take minutes to find, so by default it removes only three, and verifies that it can still locate the others.
+ * {@code -Dquorummq.test.simulation.mutations=true} removes all of them in turn.
  */
 class SafetyCheckRemovalTest {
     private static final boolean REMOVES_ALL = Boolean.getBoolean("quorummq.test.simulation.mutations");

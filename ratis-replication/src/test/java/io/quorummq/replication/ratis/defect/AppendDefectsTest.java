@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Reproduces the defects of Ratis in acknowledging and committing entries. Each test passes while its defect exists.
- * See docs/internals/ratis-defects.md.
+ * Reproduces the defects of Ratis in acknowledging and committing entries. {@code RaftSettings}, {@code GuardedServer},
+ * {@code FlushedAppendReplies}, {@code TruncatingAppend} and {@code RequestCorrections} work around them.
  */
 @Timeout(60)
 @LongGroup.Replication
@@ -42,6 +42,10 @@ final class AppendDefectsTest {
         follower.close();
     }
 
+    /**
+     * With append composition, {@code ServerImplUtils.NavigableIndices.alreadyExists} compares only the first index, so
+     * a longer request gets the future of the shorter one. Fix: compare the terms and the last index too.
+     */
     @Test
     void longerResendIsAcknowledgedWithoutItsNewEntry() throws IOException {
         Log.setAppendEntriesComposeEnabled(follower.properties, true);
@@ -56,6 +60,10 @@ final class AppendDefectsTest {
         assertThat(follower.log().getLastEntryTermIndex().getIndex()).isZero();
     }
 
+    /**
+     * {@code SegmentedRaftLog.appendImpl} returns no future for entries that are already in the cache, so a power
+     * failure can lose a committed entry. Fix: reply only when the flush index has reached the match index.
+     */
     @Test
     void duplicateIsAcknowledgedBeforeFlush() throws IOException {
         follower.start();
@@ -66,6 +74,11 @@ final class AppendDefectsTest {
         assertThat(follower.log().getFlushIndex()).isNegative();
     }
 
+    /**
+     * {@code SegmentedRaftLogWorker.TruncateLog.execute} does not lower {@code WriteLogTasks.index}, so an entry up to
+     * the old end of the log counts as flushed if another write is queued behind it. Fix: call
+     * {@code writeTasks.updateIndex} after the truncation.
+     */
     @Test
     void replacingEntryIsAcknowledgedBeforeFlush() throws IOException {
         follower.start();
@@ -81,6 +94,11 @@ final class AppendDefectsTest {
         assertThat(follower.log().getFlushIndex()).isNegative();
     }
 
+    /**
+     * {@code SegmentedRaftLog.truncateImpl} changes the cache at once, but only {@code TruncateLog.execute} lowers the
+     * flush index, which limits the commit index. Fix: lower it when the truncation is queued, and keep earlier writes
+     * from raising it again.
+     */
     @Test
     void flushIndexCountsEntriesThatAreBeingReplaced() throws IOException {
         follower.start();
@@ -93,6 +111,11 @@ final class AppendDefectsTest {
         assertThat(follower.log().getFlushIndex()).isOne();
     }
 
+    /**
+     * {@code SegmentedRaftLogWorker.asyncFlushOutStream} ignores the exception, and reads {@code lastWrittenIndex} when
+     * the flush ends. Fix: fail the log, and capture the index before the flush. The test fails the state machine's
+     * flush, which shares that handler with the fsync.
+     */
     @Test
     void asyncFlushAcknowledgesAfterFailure() throws IOException {
         Log.setAsyncFlushEnabled(follower.properties, true);
@@ -103,6 +126,11 @@ final class AppendDefectsTest {
         assertAcknowledges(follower.append(1, null, entry(1, 0)), 0);
     }
 
+    /**
+     * {@code RaftServerImpl.appendEntriesAsync} checks the term under the server's lock, but appends after releasing
+     * it, so a new leader can overwrite a committed entry. Fix: append under the lock, and wait for the flush outside
+     * it.
+     */
     @Test
     void voteOvertakesAcceptedAppend() throws Exception {
         follower.start();
@@ -120,6 +148,10 @@ final class AppendDefectsTest {
         assertAcknowledges(append.get(), 0);
     }
 
+    /**
+     * {@code ServerImplUtils.effectiveCommitIndex} uses {@code LEAST_VALID_LOG_INDEX} for a missing previous entry.
+     * Fix: use {@code INVALID_LOG_INDEX}.
+     */
     @Test
     void heartbeatWithoutPreviousEntryCommitsUnmatchedEntry() throws IOException {
         follower.start();

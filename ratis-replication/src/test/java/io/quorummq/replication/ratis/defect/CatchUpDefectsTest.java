@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Reproduces the defects of Ratis in bringing a member up to date. Each test passes while its defect exists.
- * See docs/internals/ratis-defects.md.
+ * Reproduces the defects of Ratis in bringing a member up to date. {@code PacedGrpc} and the snapshot transfer work
+ * around them.
  */
 @Timeout(60)
 @LongGroup.Replication
@@ -44,6 +44,7 @@ final class CatchUpDefectsTest {
     @TempDir
     private Path directory;
 
+    /** {@code SegmentedRaftLog.loadLogSegments} purges the log, but that keeps the open segment. Fix: delete it too. */
     @Test
     void logThatEndsBeforeSnapshotRejectsLaterEntries() throws IOException {
         try (var follower = new PlainServer(directory, "self")) {
@@ -58,6 +59,10 @@ final class CatchUpDefectsTest {
         }
     }
 
+    /**
+     * {@code SnapshotInstallationHandler.notifyStateMachineToInstallSnapshot} keeps the index of the previous leader's
+     * notice, and asserts that it is not higher. Fix: cancel the pending transfer when the leader changes.
+     */
     @Test
     void pendingTransferBlocksLeaderWithLongerLog() throws IOException {
         try (var follower = new PlainServer(directory, "self")) {
@@ -70,7 +75,10 @@ final class CatchUpDefectsTest {
         }
     }
 
-    /** A heartbeat is due only every five minutes here, so the responses alone cause the notices. */
+    /**
+     * {@code GrpcLogAppender.getWaitTimeMs} does not pause between notices. Fix: repeat a notice only at the heartbeat
+     * interval. A heartbeat is due only every five minutes here, so the responses alone cause the notices.
+     */
     @Test
     void followerThatNeedsSnapshotIsNotifiedWithoutPause() throws IOException {
         var notices = new AtomicInteger();
@@ -96,6 +104,11 @@ final class CatchUpDefectsTest {
         }
     }
 
+    /**
+     * {@code LeaderStateImpl.EventProcessor.run} calls {@code checkStaging} only if the new member responds, or if no
+     * event arrives for an election timeout. Fix: also call it after the staging timeout. The election timeout is very
+     * long here, so this would miss a fix that checks at that interval.
+     */
     @Test
     void committingLeaderNeverAbandonsSilentNewMember() throws IOException {
         try (var leader = new PlainServer(directory, "self");

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Reproduces the defects of Ratis in keeping track of the members. Each test passes while its defect exists.
- * See docs/internals/ratis-defects.md.
+ * Reproduces the defects of Ratis in keeping track of the members, with which a node can count a wrong majority.
+ * {@code TruncatingAppend}, {@code RequestCorrections} and {@code RaftConfigurationFiles} work around them.
  */
 @Timeout(60)
 @LongGroup.Replication
@@ -38,6 +38,10 @@ final class ConfigurationDefectsTest {
         follower.close();
     }
 
+    /**
+     * {@code RaftServerImpl.appendEntriesAsync} adopts the configuration first, and {@code notifyTruncatedLogEntry}
+     * then removes all from the truncated index on. Fix: update them after the truncation.
+     */
     @Test
     void truncationDiscardsConfigurationOfNewEntries() throws IOException {
         follower.append(1, null, entry(1, 0)).join();
@@ -48,6 +52,10 @@ final class ConfigurationDefectsTest {
         assertThat(follower.members()).doesNotContain("c");
     }
 
+    /**
+     * {@code ServerState.updateConfiguration} removes all configurations from the request's first index on, even if
+     * nothing is truncated. Fix: pass it only the entries that are new to the log.
+     */
     @Test
     void duplicateDiscardsLaterConfiguration() throws IOException {
         follower.append(1, null, entry(1, 0), configuration(1, 1, "c")).join();
@@ -59,6 +67,10 @@ final class ConfigurationDefectsTest {
         assertThat(follower.members()).doesNotContain("c");
     }
 
+    /**
+     * {@code SnapshotInstallationHandler.installSnapshotImpl} adopts the configuration whatever the result, and outside
+     * the server's lock. Fix: adopt it only with an installed snapshot, under the lock.
+     */
     @Test
     void configurationOfRejectedNoticeIsAdopted() throws IOException {
         follower.append(2, null).join();
@@ -69,6 +81,7 @@ final class ConfigurationDefectsTest {
         assertThat(follower.members()).contains("c");
     }
 
+    /** Has the same cause as {@link #configurationOfRejectedNoticeIsAdopted}. */
     @Test
     void delayedNoticeUndoesLaterConfiguration() throws IOException {
         follower.append(1, null, configuration(1, 0, "c"), configuration(1, 1, "d"))
@@ -79,6 +92,11 @@ final class ConfigurationDefectsTest {
         assertThat(follower.members()).contains("c").doesNotContain("d");
     }
 
+    /**
+     * {@code installSnapshotImpl} writes the leader's latest configuration to {@code raft-meta.conf}, which
+     * {@code ServerState.initialize} trusts as committed. Fix: send and store the configuration as of the snapshot's
+     * index.
+     */
     @Test
     void storedConfigurationThatConflictsWithLogPreventsStart() throws IOException {
         follower.notice(1, 0, configuration(1, 0, "c"));
@@ -87,6 +105,7 @@ final class ConfigurationDefectsTest {
         assertThatThrownBy(follower::start).hasStackTraceContaining("ConfigurationManager.addConfiguration");
     }
 
+    /** Has the same cause as {@link #storedConfigurationThatConflictsWithLogPreventsStart}. */
     @Test
     void storedConfigurationThatWasNeverCommittedReturnsAtStart() throws IOException {
         follower.notice(1, 0, configuration(1, 0, "c"));
@@ -98,6 +117,10 @@ final class ConfigurationDefectsTest {
         assertThat(follower.members()).contains("c");
     }
 
+    /**
+     * The notice has overwritten the last applied configuration, so {@code ConfigurationManager.removeConfigurations}
+     * falls back to {@code initialConf}. Fix: store the configuration as of the snapshot's index.
+     */
     @Test
     void appendBeforeStoredConfigurationRestoresInitialMembers() throws IOException {
         follower.snapshot = new FileListSnapshotInfo(List.of(), 1, 0);

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Reproduces the defects of Ratis in writing, opening and closing its files. Each test passes while its defect exists.
- * See docs/internals/ratis-defects.md.
+ * Reproduces the defects of Ratis in writing, opening and closing its files. {@code VoteDurability},
+ * {@code RaftConfigurationFiles}, {@code RaftLogValidator} and {@code RaftServerCloser} work around them.
  */
 @Timeout(60)
 @LongGroup.Replication
@@ -42,6 +42,10 @@ final class StorageDefectsTest {
     @TempDir
     private Path directory;
 
+    /**
+     * {@code AtomicFileOutputStream.close} does not fsync the directory, so after a power failure a node can vote twice
+     * in one term. Fix: force the directory after the rename.
+     */
     @Test
     void voteIsRenamedWithoutSyncingTheDirectory() throws IOException {
         var events = directory.resolve("events.jfr");
@@ -60,6 +64,11 @@ final class StorageDefectsTest {
                 .containsExactly(directory.resolve("raft/current/raft-meta.tmp").toString());
     }
 
+    /**
+     * {@code AtomicFileOutputStream.close} renames the file after a failed write, so a full disk leaves an empty
+     * {@code raft-meta}. Fix: abort the stream. This tests only the stream, and would miss a fix in
+     * {@code RaftStorageMetadataFileImpl.atomicWrite}.
+     */
     @Test
     void failedWriteReplacesTheFile() throws IOException {
         var file = Files.writeString(directory.resolve("raft-meta"), "term=1");
@@ -75,6 +84,10 @@ final class StorageDefectsTest {
         assertThat(file).isEmptyFile();
     }
 
+    /**
+     * {@code ServerState.initialize} rewrites {@code raft-meta.bootstrap} through that stream until a configuration is
+     * applied, so a start on a full disk empties it. This empties the file itself, and would miss a fix of the write.
+     */
     @Test
     void emptyBootstrapFilePreventsStart() throws IOException {
         try (var follower = new PlainServer(directory, "self")) {
@@ -88,6 +101,11 @@ final class StorageDefectsTest {
         }
     }
 
+    /**
+     * {@code SegmentedRaftLogReader.decodeEntry} reads the preallocated zeros as the rest of the entry, and the policy
+     * {@code WARN_AND_RETURN} also accepts real corruption. Fix: truncate the open segment at a bad entry if no valid
+     * one follows.
+     */
     @Test
     void tornWritePreventsStart() throws IOException {
         try (var follower = new PlainServer(directory, "self")) {
@@ -109,6 +127,11 @@ final class StorageDefectsTest {
         }
     }
 
+    /**
+     * {@code SegmentedRaftLog.close} joins the eviction thread under the write lock, for which that thread can be
+     * waiting. Fix: close {@code cacheEviction} before taking the lock. An interrupt could free a buffer that is still
+     * being written.
+     */
     @Test
     void closingDeadlocksWithCacheEviction() throws Exception {
         try (var follower = new PlainServer(directory, "deadlocking")) {

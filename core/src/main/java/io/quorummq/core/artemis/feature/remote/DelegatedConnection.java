@@ -11,8 +11,9 @@ import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Represents a client's connection on the owner of its queues. Closing it asks the client's shard to close the real one, which
- * then releases the client's messages and counts their delivery attempts.
+ * Represents a client's connection on the owner of its queues. Closing it asks the client's shard to close the real
+ * one, which then releases the client's messages and counts their delivery attempts. It extends Artemis' in-process
+ * connection, with the client's address.
  */
 final class DelegatedConnection extends AbstractRemotingConnection implements DelegatedLogin, SecurityAuth {
     private final Frame.Open client;

@@ -28,8 +28,9 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands for a queue of another shard. It belongs to one consumer and is not in the post office. All protocols settle messages
- * through their queue, which passes the outcome on and never stores, dead-letters or expires anything itself.
+ * Stands for a queue of another shard. It belongs to one consumer and is not in the post office. All protocols settle
+ * messages through their queue, which passes the outcome on and never stores, dead-letters or expires anything itself.
+ * It replaces the methods of Artemis' queue that would do so.
  */
 final class ProxyQueue extends QueueImpl implements StalledConnections.RemoteBacklog {
     private final RemoteContext context;

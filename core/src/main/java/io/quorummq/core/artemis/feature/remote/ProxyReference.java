@@ -9,7 +9,11 @@ import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.core.server.impl.MessageReferenceImpl;
 import org.jspecify.annotations.Nullable;
 
-/** A message that an owner has delivered to a proxy. Its content is dropped once it has been written to the client, because a redelivery comes from the owner again. */
+/**
+ * A message that an owner has delivered to a proxy. Its content is dropped once it has been written to the client,
+ * because a redelivery comes from the owner again. Artemis' equality and size, which depend on that content, are
+ * therefore replaced.
+ */
 final class ProxyReference extends MessageReferenceImpl {
     private final Attachment source;
     private final long delivery;

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The consumer that a client's protocol works with when its queue is on another shard. */
+/**
+ * The consumer that a client's protocol works with when its queue is on another shard. It replaces Artemis' forced
+ * delivery and browsing, which would not wait for the owner.
+ */
 public final class RemoteConsumer extends ServerConsumerImpl {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteConsumer.class);
 

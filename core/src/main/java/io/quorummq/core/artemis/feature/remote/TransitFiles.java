@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the bodies of the large messages that other shards have delivered, in local files that are neither synced nor
- * replicated. Their owner delivers them again after a failure. The deliveries of one message share its disk space.
+ * replicated. Their owner delivers them again after a failure. The deliveries of one message share its disk space. It
+ * replaces the parts of Artemis' null storage that create large messages.
  */
 final class TransitFiles extends NullStorageManager {
     private static final Logger LOG = LoggerFactory.getLogger(TransitFiles.class);

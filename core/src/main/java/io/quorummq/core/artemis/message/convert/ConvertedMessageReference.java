@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message reference that presents a converted message to its consumer and delegates everything else to the stored
- * reference.
+ * reference. Artemis then delivers that form without changing the stored message.
  */
 public final class ConvertedMessageReference extends GroupFirstMessageReference {
     private static final int SMALL_BYTES_MAX = 4 << 10;

@@ -16,7 +16,7 @@ import org.apache.qpid.proton.codec.EncodingCodes;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A converted message whose large body stays in pieces. */
+/** A converted message whose large body stays in pieces. Artemis would copy it into one array. */
 final class PreparedAmqpMessage extends AMQPStandardMessage {
     private static final int DESCRIPTOR_BYTES = 3;
 

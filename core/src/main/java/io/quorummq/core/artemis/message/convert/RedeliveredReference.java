@@ -9,7 +9,10 @@ import org.apache.activemq.artemis.core.server.impl.GroupFirstMessageReference;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Shows a delivery count to AMQP and OpenWire, which ignore the count that is passed with a message. */
+/**
+ * Shows a delivery count to AMQP and OpenWire, which ignore the count that is passed with a message. Artemis thus sets
+ * the redelivered flag without counting an attempt.
+ */
 public final class RedeliveredReference extends GroupFirstMessageReference {
     private final MessageReference stored;
     private final int count;

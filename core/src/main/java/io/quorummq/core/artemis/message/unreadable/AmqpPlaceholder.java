@@ -11,7 +11,10 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.utils.collections.TypedProperties;
 import org.jspecify.annotations.Nullable;
 
-/** The placeholder for an AMQP message with {@link UnreadableContent}. */
+/**
+ * The placeholder for an AMQP message with {@link UnreadableContent}. It replaces the ways in which Artemis copies and
+ * stores a message, so that the original bytes are kept.
+ */
 final class AmqpPlaceholder extends AMQPStandardMessage {
     private static final String DURABLE_HEADER = "005370c0020141";
 

@@ -8,7 +8,10 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.jspecify.annotations.Nullable;
 
-/** The placeholder for a core message with {@link UnreadableContent}. */
+/**
+ * The placeholder for a core message with {@link UnreadableContent}. It replaces the ways in which Artemis copies and
+ * stores a message, so that the original bytes are kept.
+ */
 final class CorePlaceholder extends CoreMessage {
     private final UnreadableContent content;
 

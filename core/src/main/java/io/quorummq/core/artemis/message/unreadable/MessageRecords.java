@@ -27,7 +27,10 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessagePersisterV4;
 import org.apache.activemq.artemis.spi.core.protocol.EmbedMessageUtil;
 import org.apache.activemq.artemis.spi.core.protocol.MessagePersister;
 
-/** Decodes the stored form of messages, and returns a placeholder for each one with {@link UnreadableContent}. */
+/**
+ * Decodes the stored form of messages, and returns a placeholder for each one with {@link UnreadableContent}. It
+ * replaces Artemis' persisters, which would fail the whole load.
+ */
 public final class MessageRecords {
     private MessageRecords() {}
 

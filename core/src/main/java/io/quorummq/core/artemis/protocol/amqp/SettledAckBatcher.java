@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SettledAckBatcher {
     private static final Logger LOG = LoggerFactory.getLogger(SettledAckBatcher.class);
+    /** Artemis' code for an acknowledgement of a missing message, which must not roll back the rest of its batch. */
     private static final String NO_REFERENCE = "AMQ229027";
 
     private final AMQPConnectionContext connection;

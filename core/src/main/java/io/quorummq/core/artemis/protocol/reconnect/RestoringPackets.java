@@ -27,11 +27,14 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerSessionPlugi
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
 /**
- * Keeps the packets with which a core client restores a session out of the count of confirmed packets. The client does not
- * number them, so the confirmations would run ahead, and complete asynchronous sends that are not stored yet or are rejected.
+ * Keeps the packets with which a core client restores a session out of the count of confirmed packets. The client does
+ * not number them, so the confirmations would run ahead, and complete asynchronous sends that are not stored yet or are
+ * rejected. Artemis counts a packet if its {@code isRequiresConfirmations} is true, so these are replaced by copies for
+ * which it is false.
  *
- * <p>An ordinary packet can be taken for one of these, at most once for a session and for each restored consumer. That lag is
- * harmless, because each send also gets a response of its own, and no packet is sent again. This must be the last interceptor.
+ * <p>An ordinary packet can be taken for one of these, at most once for a session and for each restored consumer. That
+ * lag is harmless, because each send also gets a response of its own, and no packet is sent again. This must be the
+ * last interceptor.
  */
 public final class RestoringPackets implements Interceptor, ActiveMQServerSessionPlugin {
     private static final Duration MARK_WAIT_MAX = Duration.ofSeconds(5);

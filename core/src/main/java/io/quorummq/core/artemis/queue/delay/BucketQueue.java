@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A delay bucket: an internal queue for the delayed messages that are due in the same minute, hour or day. Its messages
- * stay on their pages until the delay scheduler reads them. It has no consumers, and nothing is prefetched.
+ * stay on their pages until the delay scheduler reads them. It has no consumers, and nothing is prefetched. Artemis'
+ * delivery and expiry are therefore turned off.
  */
 public final class BucketQueue extends QueueImpl {
     private final Bucket bucket;

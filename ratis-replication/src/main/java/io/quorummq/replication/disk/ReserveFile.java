@@ -4,17 +4,37 @@ package io.quorummq.replication.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.SplittableRandom;
 
-/** Reserves disk space as a file of zeros, which gives a node room to open on a full disk. */
+/**
+ * Reserves disk space as a file, which gives a node room to open on a full disk. Its bytes are random, because ZFS and
+ * Btrfs can compress or deduplicate anything else.
+ */
 public final class ReserveFile implements DiskGuard.Reserve {
     private static final int CHUNK_BYTES = 1 << 20;
+    /** Btrfs frees only whole extents when a file is truncated, and each fsync ends an extent. */
+    private static final int EXTENT_BYTES = 8 * CHUNK_BYTES;
 
     private final Path file;
 
     public ReserveFile(Path file) {
         this.file = file;
+    }
+
+    /** Deletes the file if it has zeros, as releases up to 0.5.0 wrote it, because it may hold no space. */
+    public void deleteIfCompressible() throws IOException {
+        if (bytes() < Long.BYTES) {
+            return;
+        }
+        try (var in = Files.newInputStream(file)) {
+            if (Arrays.equals(in.readNBytes(Long.BYTES), new byte[Long.BYTES])) {
+                Files.delete(file);
+            }
+        }
     }
 
     @Override
@@ -27,10 +47,16 @@ public final class ReserveFile implements DiskGuard.Reserve {
         if (bytes() == bytes) {
             return;
         }
-        var zeros = ByteBuffer.allocate(CHUNK_BYTES);
+        var random = new SplittableRandom();
+        var chunk = new byte[CHUNK_BYTES];
         try (var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             for (var size = channel.truncate(bytes).size(); size < bytes; ) {
-                size += channel.write(zeros.clear().limit((int) Math.min(bytes - size, CHUNK_BYTES)), size);
+                random.nextBytes(chunk);
+                var length = (int) Math.min(bytes - size, CHUNK_BYTES - size % CHUNK_BYTES);
+                size += channel.write(ByteBuffer.wrap(chunk, 0, length), size);
+                if (size % EXTENT_BYTES == 0) {
+                    channel.force(true);
+                }
             }
             channel.force(true);
         }

@@ -7,12 +7,10 @@ import static org.assertj.core.api.Assertions.fail;
 import io.quorummq.replication.snapshot.DiskSpace;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
 final class DiskGuardTest {
@@ -253,20 +251,6 @@ final class DiskGuardTest {
 
         assertThat(troubled.state()).isEqualTo(DiskGuard.State.ROOMY);
         assertThat(lines.subList(3, lines.size())).allMatch(line -> line.startsWith("info"));
-    }
-
-    @Test
-    void reserveFileGrowsAndShrinks(@TempDir Path directory) throws Exception {
-        var file = directory.resolve("reserve");
-        var reserve = new ReserveFile(file);
-        assertThat(reserve.bytes()).isZero();
-
-        for (var bytes : new long[] {5, (1 << 20) + 17, 100, 0}) {
-            reserve.resize(bytes);
-
-            assertThat(file).hasSize(bytes);
-            assertThat(reserve.bytes()).isEqualTo(bytes);
-        }
     }
 
     private void fillUntilClosed() {

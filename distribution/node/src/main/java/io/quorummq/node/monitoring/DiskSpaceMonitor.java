@@ -58,6 +58,7 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     private final LongSupplier freeBytes;
     private final LongSupplier sizeBytes;
     private final long minFreeBytes;
+    private final ReserveFile reserve;
     private final DiskGuard guard;
     private final ScheduledExecutorService timer = Threads.timer("disk-watch");
     private volatile Optional<String> trouble = Optional.empty();
@@ -82,12 +83,14 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
         minFreeBytes = configuration.minDiskFreeBytes();
         freeBytes = () -> data.toFile().getUsableSpace();
         sizeBytes = () -> data.toFile().getTotalSpace();
-        guard = new DiskGuard(space(), new ReserveFile(data.resolve("reserve")), this, System::nanoTime);
+        reserve = new ReserveFile(data.resolve("reserve"));
+        guard = new DiskGuard(space(), reserve, this, System::nanoTime);
     }
 
     /** Makes room if the disk is nearly full, or waits for it. Must be called before the node writes to it. */
     public void beforeStart() {
         try {
+            reserve.deleteIfCompressible();
             guard.beforeStart(Poller.SYSTEM.sleeper());
         } catch (IOException e) {
             LOG.warn(

@@ -42,7 +42,12 @@ services:
     image: quorummq:local
     profiles: [client]
     command: [status]
-    environment: [QUORUMMQ_HOME=/var/lib/quorummq/cluster/n1, QUORUMMQ_SECRET_ID, QUORUMMQ_SECRET_KEY]
+    environment:
+      - QUORUMMQ_HOME=/var/lib/quorummq/cluster/n1
+      # While n1 is down, give a messaging command the option --endpoint http://n2:8080.
+      - QUORUMMQ_HOME_ENDPOINT=http://n1:8080
+      - QUORUMMQ_SECRET_ID
+      - QUORUMMQ_SECRET_KEY
     volumes: ["data:/var/lib/quorummq"]
     healthcheck:
       disable: true

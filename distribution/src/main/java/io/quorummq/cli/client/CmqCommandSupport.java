@@ -172,12 +172,12 @@ public final class CmqCommandSupport {
         try {
             var given = endpoint != null
                     ? endpoint
-                    : login.endpoint()
-                            .map(ClientUrlFormatter::of)
-                            .map(URI::create)
+                    : login.endpointOfMountedHome()
+                            .or(() -> login.endpoint().map(ClientUrlFormatter::of))
+                            .map(new EndpointConverter()::convert)
                             .orElse(URI.create(DEFAULT_ENDPOINT));
             return CmqClient.forCommands(given, login.login(), clock, random).actingFor(tenant);
-        } catch (CredentialException | IllegalArgumentException e) {
+        } catch (CredentialException | IllegalArgumentException | TypeConversionException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }
     }

@@ -38,6 +38,7 @@ public final class LoginOptions {
     private static final String ID = "QUORUMMQ_SECRET_ID";
     private static final String KEY = "QUORUMMQ_SECRET_KEY";
     private static final String HOME = "QUORUMMQ_HOME";
+    private static final String HOME_ENDPOINT = "QUORUMMQ_HOME_ENDPOINT";
     private static final String DEFAULT_HOME = "quorummq-data";
 
     private final Map<String, String> environment;
@@ -86,6 +87,13 @@ public final class LoginOptions {
             throw new IllegalStateException(howToStart());
         }
         return Optional.of(URI.create("http://127.0.0.1:" + port));
+    }
+
+    /** Returns where the node of {@code QUORUMMQ_HOME} is, if the command runs in another container that mounts its directory. */
+    public Optional<String> endpointOfMountedHome() {
+        return Optional.ofNullable(environment.get(HOME_ENDPOINT))
+                .map(String::strip)
+                .filter(url -> home == null && !url.isEmpty());
     }
 
     /** Returns advice for the user when no node responds at the instance directory's endpoint. */

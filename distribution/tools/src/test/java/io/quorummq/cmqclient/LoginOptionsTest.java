@@ -35,6 +35,16 @@ final class LoginOptionsTest {
     }
 
     @Test
+    void endpointOfTheMountedInstanceAppliesToNoOther(@TempDir Path directory) {
+        var environment = Map.of("QUORUMMQ_HOME", "mounted", "QUORUMMQ_HOME_ENDPOINT", "http://n1:8080");
+
+        assertThat(new LoginOptions(environment, directory).endpointOfMountedHome())
+                .contains("http://n1:8080");
+        assertThat(new LoginOptions(environment, directory, directory).endpointOfMountedHome())
+                .isEmpty();
+    }
+
+    @Test
     void externalUserMayHaveAnyPassword() {
         var environment = Map.of("QUORUMMQ_SECRET_ID", "Zoë Adams", "QUORUMMQ_SECRET_KEY", "two wörds");
 

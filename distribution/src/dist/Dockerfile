@@ -1,6 +1,7 @@
 # Build from the unpacked tarball: docker build -t quorummq .
 # The base image must provide Java 25 or newer, bash and useradd, and openssl for the Helm chart's client TLS.
-ARG BASE=eclipse-temurin:25-jre
+# Without the name of its Ubuntu release, the tag would move to the next one, which may have other tools.
+ARG BASE=eclipse-temurin:25-jre-resolute
 FROM ${BASE}
 
 COPY lib/*.jar /opt/quorummq/lib/

@@ -78,6 +78,11 @@ spec:
             - {name: admin, containerPort: 9090}
             - {name: raft, containerPort: 7400}
             - {name: relay, containerPort: 17400}
+          # Kubernetes stops a pod while it removes the pod from its Service. Serve until every proxy has that change.
+          # The action "sleep" would need Kubernetes 1.30.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
           # Do not use /health/ready for startup or liveness: a restart does not help a node that is waiting for the other
           # nodes, and would interrupt one that is catching up.
           startupProbe:

@@ -212,6 +212,17 @@ final class HelmChartIT {
     }
 
     @Test
+    void nodeServesUntilItHasLeftItsService() throws Exception {
+        var node = object(render("replicas=3"), "StatefulSet", "quorummq")
+                .list("spec.template.spec.containers")
+                .get(0);
+
+        assertThat(node.list("lifecycle.preStop.exec.command"))
+                .map(YamlValue::value)
+                .containsExactly("sleep", "5");
+    }
+
+    @Test
     void rolloutControllerCanMeetAQuota() throws Exception {
         var controller = render("rollout.resources.limits.cpu=500m,rollout.podAnnotations.mesh=off").stream()
                 .filter(object -> object.text("kind").equals("Deployment"))

@@ -152,9 +152,7 @@ final class SimulatedPod {
     }
 
     boolean passes(String probe) throws Exception {
-        var words = container.list(probe + ".exec.command").stream()
-                .map(word -> " '" + word.value() + "'")
-                .collect(joining());
+        var words = commandOf(probe);
         if (!words.isEmpty()) {
             return machine.attempt(ContainerImage.exec(name(), words)).isSuccess();
         }
@@ -166,8 +164,17 @@ final class SimulatedPod {
                         .isSuccess();
     }
 
+    /** Runs the hook that precedes a stop and then sends SIGTERM, in the background. */
     void terminate() throws Exception {
-        machine.attempt("kill $(cat " + directory + "/pid)");
+        var hook = commandOf("lifecycle.preStop");
+        machine.attempt("pid=$(cat %s/pid); { %s; kill $pid; } </dev/null >/dev/null 2>&1 &"
+                .formatted(directory, hook.isEmpty() ? ":" : ContainerImage.exec(name(), hook)));
+    }
+
+    private String commandOf(String handler) {
+        return container.list(handler + ".exec.command").stream()
+                .map(word -> " '" + word.value() + "'")
+                .collect(joining());
     }
 
     /** Returns the patch of the pod's status that a kubelet would send. */

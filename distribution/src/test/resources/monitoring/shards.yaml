@@ -1,4 +1,5 @@
-# Unit tests for promtool. MonitoringQueriesIT replaces panel(TITLE) with the first query of that panel of the dashboard.
+# Unit tests for promtool. MonitoringQueriesIT replaces panel(TITLE) with the first query of that panel of the dashboard,
+# and the call of keda with the query of the manual's ScaledObject.
 rule_files: [prometheus-rules.yaml]
 tests:
   - name: one shard of three loses its leader
@@ -305,3 +306,15 @@ tests:
             exp_annotations:
               summary: 2 stored items of kind filter cannot be read
               description: Run "quorummq cluster status" to see the cause. For messages, run "quorummq quarantine list" with the name of the queue.
+
+  - name: workers have received every message, and the former leader is still scraped
+    interval: 1m
+    input_series:
+      - {series: 'quorummq_queue_messages{job="quorummq/mq/quorummq", instance="n1", queue="orders", state="visible"}', values: "0"}
+      - {series: 'quorummq_queue_messages{job="quorummq/mq/quorummq", instance="n1", queue="orders", state="leased"}', values: "160"}
+      - {series: 'quorummq_queue_messages{job="quorummq/mq/quorummq", instance="n1", queue="orders", state="delayed"}', values: "7"}
+      - {series: 'quorummq_queue_messages{job="quorummq/mq/quorummq", instance="n2", queue="orders", state="leased"}', values: "160"}
+    promql_expr_test:
+      - eval_time: 0m
+        expr: keda()
+        exp_samples: [{labels: "{}", value: 160}]

@@ -22,6 +22,11 @@ final class ReferencePagesTest {
     }
 
     @Test
+    void routesPageIsUpToDate() throws IOException {
+        new ReferencePage("rest-api.md").verifyOrUpdate(new RouteReference().sections());
+    }
+
+    @Test
     void metricsPageIsUpToDate(@TempDir Path directory) throws Exception {
         var page = new ReferencePage("metrics.md");
         page.verifyOrUpdate(MetricReference.sections(MetricSources.scrape(directory)));

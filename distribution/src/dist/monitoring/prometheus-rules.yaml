@@ -53,7 +53,7 @@ groups:
         annotations:
           summary: '{{ $labels.node }} is {{ $value }} entries behind the leader of shard {{ $labels.shard }}'
           description: 'Check the disk and network of this node. Do not stop another node until it has caught up.'
-  # Only the leader of shard 0 exports these metrics, and only in a cluster with several shards.
+  # Only the leader of shard 0 exports the metrics named quorummq_placement_*, and only in a cluster with several shards.
   - name: quorummq-placement
     rules:
       - alert: QuorumMQThirdCopyMissing

@@ -1,4 +1,4 @@
-# docs/reference/helm-chart.md describes these values.
+# docs/deployment/kubernetes.md explains how to use these values.
 
 # The image that you built from the Dockerfile of the same tarball as this chart.
 image:

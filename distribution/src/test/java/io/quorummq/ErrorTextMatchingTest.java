@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Searches the main sources for code that examines the text of an error; see decision 62. */
+/** Searches the main sources for code that examines the text of an error; see decision 7. */
 @Tag("slow")
 final class ErrorTextMatchingTest {
     private static final String GETTER =

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Lists the product's thread-locals, each with the reason why its value cannot be passed; see decision 93. */
+/** Lists the product's thread-locals, each with the reason why its value cannot be passed; see decision 48. */
 final class ThreadLocalsTest {
     private static final String ALLOWED = """
             CpuBudget.CURRENT | The schema validator passes no context to a regular expression.

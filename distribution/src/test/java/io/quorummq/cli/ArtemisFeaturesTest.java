@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class ArtemisFeaturesTest {
     private static final Path FEATURES = Path.of("src/test/resources/upstream/features.txt");
-    private static final Path MANUAL = Path.of("../docs/reference/artemis-import.md");
+    private static final Path MANUAL = Path.of("../docs/migration/from-artemis.md");
     private static final Pattern LINE = Pattern.compile("(untouched|tested|rejected|warned) ?(\\S*): (.+)");
     private static final List<Feature> CLASSIFIED = new ArrayList<>();
 

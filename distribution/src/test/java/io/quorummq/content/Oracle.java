@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a delivery with the message that was sent, by the rules of docs/reference/message-conversion.md. */
+/** Compares a delivery with the message that was sent, by the rules of docs/clients/message-conversion.md. */
 final class Oracle {
     /** The part in which a receiver reports that it cannot read a delivery. */
     static final String UNREADABLE = "unreadable";

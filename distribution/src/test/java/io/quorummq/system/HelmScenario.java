@@ -113,7 +113,7 @@ final class HelmScenario {
         credential = machine.run("awk '/^AKID/ { print $1, $2 }' secrets/quorummq-0/etc/credential");
         machine.write("values.yaml", "{replicas: 3, tls: {clients: {enabled: false}}, heap: 256m}");
 
-        var manual = Files.readString(Path.of("../docs/reference/helm-chart.md"));
+        var manual = Files.readString(Path.of("../docs/deployment/kubernetes.md"));
         var commands = MOVE.matcher(manual).results().findFirst().orElseThrow().group(1);
         start(commands.replace("-n mq", "-n shop"));
         awaitHelm();

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * configured in {@code broker.xml}.
  */
 class PluginIT {
-    private static final Path MANUAL = Path.of("..", "docs", "reference", "plugins.md");
+    private static final Path MANUAL = Path.of("..", "docs", "features", "artemis-plugins.md");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
 
     @TempDir

@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * Parses {@code a=b&c=d} in percent-encoded UTF-8, where a plus sign stands for a space. Rejects invalid escapes and
  * invalid UTF-8 (4000/10420), duplicate parameters (4000/10330) and too many parameters (4000/10000). The decoders
- * of libraries are too slow for message bodies: docs/decisions/0087-libraries-for-text-and-json.md.
+ * of libraries are too slow for message bodies: docs/decisions/0046-cost-of-client-input.md.
  */
 final class FormParser {
     /** Leaves room for the batch of a command, with a parameter for each message. */

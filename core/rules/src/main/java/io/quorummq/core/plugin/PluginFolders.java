@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds a configured class in a folder of the instance's {@code lib/}, or on the broker's class path. See
- * docs/decisions/0086-one-copy-of-each-library.md.
+ * docs/decisions/0041-plugins-and-class-loaders.md.
  */
 public final class PluginFolders implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginFolders.class);

@@ -26,7 +26,7 @@ import org.slf4j.event.Level;
 /**
  * The stored queues that the engine has not loaded yet. A queue without stored messages is loaded when it is first
  * looked up, or else in the background, so that a failover does not take longer with more queues. Every index of
- * queues must therefore call this class before it is read; see decision 44.
+ * queues must therefore call this class before it is read; see decision 17.
  *
  * <p>Queues are loaded under the post office's monitor, under which they are also created.
  */

@@ -9,10 +9,10 @@ import io.quorummq.replication.state.StoreState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +22,7 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBrokerLifecycle.class);
 
     private final int shard;
-    private final Supplier<StoreState> state;
+    private final Callable<StoreState> state;
     private final BrokerPreparer activation;
     private final ChangeNotifier change;
     private final LongSupplier nanoTicker;
@@ -53,7 +53,7 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
 
     LeaderBrokerLifecycle(
             int shard,
-            Supplier<StoreState> state,
+            Callable<StoreState> state,
             BrokerPreparer activation,
             ChangeNotifier change,
             LongSupplier nanoTicker) {
@@ -111,7 +111,7 @@ public final class LeaderBrokerLifecycle implements LeadershipHandler {
     /** Prepares the files and starts an engine that writes to the given log. */
     public void activate(LeaderLog log) throws Exception {
         var begun = nanoTicker.getAsLong();
-        var files = new LeaderFiles(log, state.get().store());
+        var files = new LeaderFiles(log, state.call().store());
         try {
             if (activation.isSealed(files)) {
                 sealed = files;

@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,11 +27,13 @@ import org.slf4j.LoggerFactory;
 final class LocalReplica {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
     private static final Duration SCRUB_REST = Duration.ofHours(1);
+    private static final long OPENING_SECONDS_MAX = 30;
 
     private final ShardId id;
     private final StoreState state;
     private final BackgroundScrubber scrubbing;
     private final ReplicaRepair repair;
+    private final Lock opening = new ReentrantLock();
     private @Nullable GroupMember created;
     private volatile @Nullable GroupMember member;
 
@@ -62,13 +66,31 @@ final class LocalReplica {
         if (created == null) {
             created = factory.get();
         }
-        created.open(mode);
-        member = created;
+        opening.lock();
+        try {
+            created.open(mode);
+            member = created;
+        } finally {
+            opening.unlock();
+        }
         scrubbing.start();
     }
 
     Optional<GroupMember> member() {
         return Optional.ofNullable(member);
+    }
+
+    /** Returns the files for a new leader. A member can be elected before {@link #open} has made it known. */
+    StoreState stateOnceOpen() throws InterruptedException, TimeoutException {
+        if (!opening.tryLock(OPENING_SECONDS_MAX, TimeUnit.SECONDS)) {
+            throw new TimeoutException(
+                    "shard " + id.name() + " is still opening " + OPENING_SECONDS_MAX + " s after its election");
+        }
+        try {
+            return state;
+        } finally {
+            opening.unlock();
+        }
     }
 
     StoreState state() {

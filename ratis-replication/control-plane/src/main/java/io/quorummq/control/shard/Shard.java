@@ -87,7 +87,8 @@ public final class Shard implements AutoCloseable {
         clock = new ClusterClock(wall, scheduler::nanoTime);
         queueClock = new OffsetClock(clock);
         change = new ChangeNotifier(scheduler);
-        leaderBroker = new LeaderBrokerLifecycle(spec.number(), this::state, activation, change, scheduler::nanoTime);
+        leaderBroker = new LeaderBrokerLifecycle(
+                spec.number(), () -> requireReplica().stateOnceOpen(), activation, change, scheduler::nanoTime);
         leader = new RaftLeaderAccess(this::broker, this::otherLeader, peers, change);
     }
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * One directory of a node in memory. It loses nothing in a crash, because the store has a simulation of its own for
  * power failures.
  */
-final class MemoryDisk implements Disk {
+public final class MemoryDisk implements Disk {
     private final SortedMap<String, Content> files = new TreeMap<>();
     private Guard guard = () -> {};
 

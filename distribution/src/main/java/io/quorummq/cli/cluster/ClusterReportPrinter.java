@@ -26,12 +26,13 @@ final class ClusterReportPrinter {
 
     private ClusterReportPrinter() {}
 
-    /** Prints the status. A terminal gets the feature level only while an upgrade is in progress. */
+    /** Prints the status. A terminal is told about going back only while an upgrade is in progress. */
     static void print(ClusterStatus status, Terminal terminal, PrintWriter out) {
         out.println("cluster " + ClusterIds.shortForm(status.cluster()));
         var levels = status.levels();
+        out.println(level(levels));
         if (!terminal.isPresent() || !levels.heldBackBy().isEmpty() || levels.inForce() != ReplicatedFeatureLevel.OWN) {
-            out.println(level(levels));
+
             out.println("going back: " + downgradeStatus(status));
         }
         for (var shard : status.shards()) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.cli.RootCommand;
 import io.quorummq.cli.admin.CredentialCommand;
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.cluster.FakeCluster;
 import io.quorummq.config.InstanceDirectory;
+import io.quorummq.control.metadata.ReplicatedFeatureLevel;
 import io.quorummq.control.protocol.AdmissionResponse;
 import io.quorummq.control.protocol.ClusterRequest;
 import io.quorummq.control.protocol.ClusterStatus;
@@ -107,6 +109,17 @@ final class ClusterCommandTest {
                         "  n1    h:1      leader    5        6        0            ?          +0.0 s  ok",
                         "  n2    h:1      follower  5        6        1,234        ?          +0.0 s  ok",
                         "warning: look");
+    }
+
+    @Test
+    void terminalShowsTheLevelThatACompletedUpgradeHasReached() {
+        var level = ReplicatedFeatureLevel.OWN;
+        var replicas = List.of(new ReplicaStatus("n1", "u", "h:1", "leader", 5, 6, 0, 0, null, "ok", level, null));
+        var status = new ClusterStatus("c", List.of(new ShardStatus("0", "n1", 7, replicas)), List.of(), level);
+
+        ClusterReportPrinter.print(status, new Terminal(true, Poller.SYSTEM), new PrintWriter(out, true));
+
+        assertThat(out.toString()).contains("level " + level).doesNotContain("going back");
     }
 
     @ParameterizedTest

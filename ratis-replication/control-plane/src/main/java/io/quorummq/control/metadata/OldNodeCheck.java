@@ -84,7 +84,7 @@ public record OldNodeCheck(Map<String, NodeAddress> others, PeerClient peers, In
                 : firstObstacle()
                         .join()
                         .map(obstacle -> "this node cannot join its cluster, because " + obstacle
-                                + ". Upgrade all nodes to 0.5.0 first, and wait until 'quorummq cluster status' shows level "
+                                + ". Upgrade all nodes to 0.5.0 first, and wait until 'quorummq cluster status --json' shows level "
                                 + FeatureLevel.OLDEST
                                 + ". Or make a backup, stop all nodes, and start them all with this version");
     }

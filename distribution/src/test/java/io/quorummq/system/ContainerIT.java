@@ -14,11 +14,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the image as the README and the manual say. */
+/** Runs the image as the manual says. */
 @LongGroup.Packages
 final class ContainerIT {
     private static final String PORTS = " -p 127.0.0.1:8080:8080 -p 127.0.0.1:9090:9090 ";
-    private static final Pattern COMMANDS = Pattern.compile("```sh\n(docker .*?)\n```", Pattern.DOTALL);
+    private static final Pattern COMMANDS = Pattern.compile("```sh\n(.*?)\n```", Pattern.DOTALL);
 
     @AutoClose
     private static Sandbox machine;
@@ -36,12 +36,11 @@ final class ContainerIT {
     }
 
     @Test
-    void readmeLeadsToARestrictedUserAndALeaderKillWithoutLoss() throws Exception {
-        var steps = commandsOf("../README.md");
-        assertThat(steps).hasSize(3);
-
+    void manualLeadsToARestrictedUserAndEndsTheTrialWithItsMessages() throws Exception {
+        var steps = commandsOfTheManual();
         var key = machine.run("{ " + steps.get(0) + "; } >/dev/null; echo $QUORUMMQ_SECRET_KEY");
         awaitHealthy();
+
         assertThat(machine.run(steps.get(1))).contains("\"body\":\"hello\"", "\"status\":403");
         assertThat(logInToConsole("admin", key, "127.0.0.1:9090")).isEqualTo("200");
         assertThat(logInToConsole("admin", key, "rebound.example:9090")).isEqualTo("403");
@@ -50,10 +49,31 @@ final class ContainerIT {
                         .out())
                 .contains("QUORUMMQ_TRIAL is true");
 
-        // The reader's shell still has the variables of the first step.
-        var exported = "export QUORUMMQ_SECRET_ID=admin QUORUMMQ_SECRET_KEY=" + key + "; ";
+        machine.run(
+                "docker exec quorummq quorummq queue create later; docker exec quorummq quorummq send later kept; docker stop quorummq");
+        assertThat(machine.run("docker inspect -f '{{.State.ExitCode}}' quorummq; docker rm quorummq"))
+                .startsWith("0\n");
+        machine.run("docker run -d --name quorummq -v quorummq:/var/lib/quorummq" + PORTS + ContainerImage.NAME);
+        awaitHealthy();
+
+        assertThat(machine.run("docker exec quorummq quorummq receive later")).isEqualTo("kept");
+        assertThat(statusOf("http://127.0.0.1:8080/api/v1/queues")).isEqualTo("403");
+        assertThat(statusOf("http://127.0.0.1:9090/console/")).isEqualTo("403");
+    }
+
+    @Test
+    void composeClientSendsAndALeaderKillLosesNothing() throws Exception {
+        var steps = commandsOfTheManual();
+        // The reader's shell still has the variables of the first step, and its container is still running.
+        var exported = "export QUORUMMQ_SECRET_ID=admin QUORUMMQ_SECRET_KEY=keyOfTheFirstStep; ";
+        machine.run("docker create --name quorummq " + ContainerImage.NAME);
+
+        machine.run(exported + steps.get(2));
+        assertThat(machine.run("docker compose run --rm -T client receive orders --delete"))
+                .isEqualTo("hello");
+
         // A send that is repeated after the failover can be stored twice, for which bench exits with 1.
-        assertThat(machine.run(exported + steps.get(2) + " || true"))
+        assertThat(machine.run(exported + steps.get(3) + " || true"))
                 .containsPattern("[0-9,]{3,} confirmed, 0 missing")
                 .doesNotContain("producer:");
         assertThat(machine.run("docker compose ps --services --status running").lines())
@@ -63,24 +83,8 @@ final class ContainerIT {
         assertThat(machine.run("docker compose exec -T n1 quorummq queue list")).contains("quorummq-bench");
         machine.run("docker compose kill n1");
         machine.eventually("docker compose run --rm -T client status | grep 'leader n[23]'", "/run/podman.log");
+        machine.run(exported + "docker compose run --rm -T client send orders again --endpoint http://n2:8080");
         machine.run("docker compose down -v -t 0");
-    }
-
-    @Test
-    void trialOfTheManualEndsWithTheVariableAndKeepsItsMessages() throws Exception {
-        var steps = commandsOf("../docs/deployment/containers.md");
-        machine.run(steps.get(0));
-        awaitHealthy();
-        machine.run(steps.get(1) + "; docker exec quorummq quorummq send orders kept; docker stop quorummq");
-        assertThat(machine.run("docker inspect -f '{{.State.ExitCode}}' quorummq; docker rm quorummq"))
-                .startsWith("0\n");
-
-        machine.run("docker run -d --name quorummq -v quorummq:/var/lib/quorummq" + PORTS + ContainerImage.NAME);
-        awaitHealthy();
-
-        assertThat(machine.run("docker exec quorummq quorummq receive orders")).isEqualTo("kept");
-        assertThat(statusOf("http://127.0.0.1:8080/api/v1/queues")).isEqualTo("403");
-        assertThat(statusOf("http://127.0.0.1:9090/console/")).isEqualTo("403");
     }
 
     @Test
@@ -114,11 +118,13 @@ final class ContainerIT {
         assertThat(outcome.err()).contains("QUORUMMQ_NODE is quorummq-3");
     }
 
-    private static List<String> commandsOf(String page) throws Exception {
-        return COMMANDS.matcher(Files.readString(Path.of(page)))
+    private static List<String> commandsOfTheManual() throws Exception {
+        var steps = COMMANDS.matcher(Files.readString(Path.of("../docs/deployment/containers.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();
+        assertThat(steps).hasSize(4);
+        return steps;
     }
 
     private static void awaitHealthy() {

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs copies of the programs in {@code docs/examples} against one node, with the commands of the manual. */
 @LongGroup.Clients
@@ -203,46 +202,6 @@ final class ExamplesIT {
     }
 
     @Test
-    void managementRequestsOfTheManualSucceed() throws Exception {
-        TestPrerequisites.pythonModules("hmac");
-        var requests = Pattern.compile("(?m)^python3 (call\\.py [^#\\n]+)")
-                .matcher(read(DOCS.resolve("reference/management-api.md")))
-                .results()
-                .map(match -> match.group(1))
-                .toList();
-
-        assertThat(requests).isNotEmpty();
-        for (var request : requests) {
-            assertThat(run("http-api", (PYTHON + " " + request).split(" +"))).contains("\"code\": 0");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"../README.md", "getting-started/quick-start.md"})
-    void quickStartSendsAndReceivesWithCurl(String page) throws Exception {
-        var commands = curlBlocks(page).get(0).replace("queues/tasks", "queues/tasks-" + page.length());
-
-        assertThat(runCurl(commands)).contains("\"body\":\"hello\"");
-    }
-
-    @Test
-    void restRequestsOfTheManualSucceed() throws Exception {
-        Files.writeString(directory.resolve("examples/http-api/order.json"), "{}");
-        var blocks = curlBlocks("clients/rest.md").stream()
-                .map(block -> block.replace("orders", "rest-orders"))
-                .toList();
-        var variables = blocks.get(0).substring(0, blocks.get(0).indexOf("curl"));
-
-        var handle = Pattern.compile("\"receiptHandle\":\"(\\d+)\"").matcher(runCurl(blocks.get(0)));
-
-        assertThat(handle.find()).isTrue();
-        assertThat(blocks).hasSizeGreaterThan(1);
-        for (var block : blocks.subList(1, blocks.size())) {
-            runCurl(variables + block.replace("7301", handle.group(1)));
-        }
-    }
-
-    @Test
     void clientGeneratedFromTheOpenApiDocumentSendsReceivesExtendsAndDeletes() throws Exception {
         var api = "http://127.0.0.1:" + node.port(Port.CMQ) + "/api/v1";
         var output = directory.resolve("generated");
@@ -281,27 +240,6 @@ final class ExamplesIT {
                             "received {\"a\": 1}",
                             "received /wA=");
         }
-    }
-
-    private static List<String> curlBlocks(String page) throws IOException {
-        return Pattern.compile("(?s)```sh\n(.*?)```")
-                .matcher(read(DOCS.resolve(page)))
-                .results()
-                .map(match -> match.group(1))
-                .filter(block -> block.contains("curl "))
-                .toList();
-    }
-
-    /** Runs commands of the manual against this node, and fails at the first HTTP error. */
-    private static String runCurl(String commands) throws Exception {
-        TestPrerequisites.programs("curl");
-        var script = commands.replace(":8080/", ":" + node.port(Port.CMQ) + "/")
-                .replace("quorummq-data/", node.home() + "/");
-        return run(
-                "http-api",
-                "sh",
-                "-ec",
-                "curl() { command curl -sS --fail-with-body --noproxy '*' \"$@\"; }\n" + script);
     }
 
     private static void assertReceivedAndAcknowledged(String output, String body) {

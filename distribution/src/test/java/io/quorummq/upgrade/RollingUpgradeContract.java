@@ -4,7 +4,9 @@ package io.quorummq.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cli.InProcessCommand;
 import io.quorummq.config.InstallationDirectory;
+import io.quorummq.config.InstanceDirectory;
 import io.quorummq.config.Port;
 import io.quorummq.control.protocol.ClusterFeatureLevels;
 import io.quorummq.control.protocol.ClusterStatus;
@@ -142,6 +144,10 @@ abstract class RollingUpgradeContract {
         transferLeadershipTo(n3);
         assertThat(levels().inForce()).isEqualTo(former);
         check("a new follower of an old leader", n1);
+        assertThat(InProcessCommand.run(InstanceDirectory.at(n1.home()), "queue", "create", "early", "lateDeletes=1")
+                        .output())
+                .as("an attribute that the leader would ignore")
+                .contains("older than this command");
         awaitAcceptsClients(n1);
 
         install(n3, today);
@@ -151,6 +157,11 @@ abstract class RollingUpgradeContract {
         assertThat(status()).contains("going back: not possible to a version below level " + able);
         cluster.nodes().forEach(this::awaitAcceptsClients);
         check("an upgraded cluster", n2);
+        try (var reserve = Files.newInputStream(n1.home().resolve("data/reserve"))) {
+            assertThat(reserve.readNBytes(64))
+                    .as("the reserve, whose zeros a file system could compress")
+                    .isNotEqualTo(new byte[64]);
+        }
         // A node that is now downgraded cannot read key verifiers, and rejects the logins that it checks itself.
         witness.stopLoad();
 

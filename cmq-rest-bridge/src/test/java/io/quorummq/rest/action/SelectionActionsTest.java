@@ -25,6 +25,12 @@ final class SelectionActionsTest {
         "DeleteTenant, ifRevision.0, a, true",
         "SetSubscriptionAttributes, clearFilterTags, 1, true",
         "SetSubscriptionAttributes, filterTag.0, a, false",
+        "SetSubscriptionAttributes, owner, shop, true",
+        "Subscribe, owner, shop, true",
+        "CreateQueue, timedDeduplication, 1, true",
+        "CreateQueue, visibilityTimeout, 1, false",
+        "SetQueueAttributes, retryDelayMillis, 0, true",
+        "SetQueueAttributes, retryDelayMillis, none, false",
         "SendMessage, msgBody, a, false"
     })
     void requestThatTheLastReleaseWouldMisreadHasAnotherName(

@@ -7,7 +7,6 @@ import io.quorummq.cli.output.ConfirmationPrompt;
 import io.quorummq.cli.output.JsonPrinter;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.ResponseRow;
-import io.quorummq.rest.action.SelectionActions;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -115,7 +114,7 @@ final class MoveOptions {
             parameters.put("rate", Integer.toString(rate));
         }
         return commands.run(spec, (client, out) -> {
-            var begun = client.callAndWait(SelectionActions.nameOf(action, parameters), parameters);
+            var begun = client.callAndWait(action, parameters);
             var move = isDetached
                     ? begun
                     : new MoveProgress(

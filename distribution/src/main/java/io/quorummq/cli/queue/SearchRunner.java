@@ -4,7 +4,6 @@ package io.quorummq.cli.queue;
 import io.quorummq.cli.output.Terminal;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.ResponseRow;
-import io.quorummq.rest.action.SelectionActions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -22,7 +21,7 @@ record SearchRunner(CmqClient client, Terminal terminal, PrintWriter err) {
     /** Returns the last response. The reader may change the parameters. */
     ResponseRow run(String action, Map<String, String> parameters, Reader reader) throws IOException {
         for (var request = 1; ; request++) {
-            var page = client.callAndWait(SelectionActions.nameOf(action, parameters), parameters);
+            var page = client.callAndWait(action, parameters);
             err.print(terminal.showsErrors() ? Terminal.CLEAR_LINE : "");
             err.flush();
             if (!reader.read(page) || page.text("nextCursor").isEmpty()) {

@@ -4,6 +4,7 @@ package io.quorummq.cmqclient;
 import io.quorummq.core.ErrorTexts;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.tenant.TenantName;
+import io.quorummq.rest.action.SelectionActions;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -223,7 +224,10 @@ public final class CmqClient implements AutoCloseable {
      * actions that send or delete messages, the timeout is extended by the maximum polling time of a queue.
      */
     public CompletableFuture<CmqReply> call(String action, Map<String, String> parameters) {
-        return exchange(action, parameters, QUICK.contains(action) ? Duration.ZERO : QUEUE_WAIT_MAX)
+        return exchange(
+                        SelectionActions.nameOf(action, parameters),
+                        parameters,
+                        QUICK.contains(action) ? Duration.ZERO : QUEUE_WAIT_MAX)
                 .thenApply(reply -> {
                     if (reply.code() != 0) {
                         throw new CmqRefusal(action, reply);

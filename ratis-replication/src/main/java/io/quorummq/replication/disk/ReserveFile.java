@@ -25,15 +25,19 @@ public final class ReserveFile implements DiskGuard.Reserve {
         this.file = file;
     }
 
-    /** Deletes the file if it has zeros, as releases up to 0.5.0 wrote it, because it may hold no space. */
-    public void deleteIfCompressible() throws IOException {
-        if (bytes() < Long.BYTES) {
-            return;
+    /** Writes the file again if it has zeros, as releases up to 0.5.0 wrote it, because it may hold no space. */
+    public void replaceZeros() throws IOException {
+        var length = bytes();
+        if (length >= Long.BYTES && beginsWithZeros()) {
+            resize(0);
+            // A reserve never takes more than a quarter of the room.
+            resize(Math.min(length, Files.getFileStore(file).getUsableSpace() / 4));
         }
+    }
+
+    private boolean beginsWithZeros() throws IOException {
         try (var in = Files.newInputStream(file)) {
-            if (Arrays.equals(in.readNBytes(Long.BYTES), new byte[Long.BYTES])) {
-                Files.delete(file);
-            }
+            return Arrays.equals(in.readNBytes(Long.BYTES), new byte[Long.BYTES]);
         }
     }
 

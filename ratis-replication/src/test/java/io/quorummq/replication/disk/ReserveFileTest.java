@@ -49,14 +49,16 @@ final class ReserveFileTest {
     }
 
     @Test
-    void onlyTheZerosOfAnEarlierReleaseAreDeleted() throws IOException {
-        Files.write(file, new byte[MB]);
-        reserve.deleteIfCompressible();
-        assertThat(reserve.bytes()).isZero();
+    void onlyTheZerosOfAnEarlierReleaseAreReplaced() throws IOException {
+        reserve.replaceZeros();
+        assertThat(file).doesNotExist();
 
-        reserve.deleteIfCompressible();
-        reserve.resize(MB);
-        reserve.deleteIfCompressible();
-        assertThat(reserve.bytes()).isEqualTo(MB);
+        Files.write(file, new byte[MB]);
+        reserve.replaceZeros();
+        var replaced = Files.readAllBytes(file);
+        assertThat(replaced).hasSize(MB).isNotEqualTo(new byte[MB]);
+
+        reserve.replaceZeros();
+        assertThat(file).hasBinaryContent(replaced);
     }
 }

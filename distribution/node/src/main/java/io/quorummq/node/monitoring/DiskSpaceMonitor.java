@@ -90,7 +90,11 @@ public final class DiskSpaceMonitor implements DiskGuard.Actions, NodeService {
     /** Makes room if the disk is nearly full, or waits for it. Must be called before the node writes to it. */
     public void beforeStart() {
         try {
-            reserve.deleteIfCompressible();
+            reserve.replaceZeros();
+        } catch (IOException e) {
+            LOG.warn("Failed to rewrite the disk space reserve of an earlier release; the start continues", e);
+        }
+        try {
             guard.beforeStart(Poller.SYSTEM.sleeper());
         } catch (IOException e) {
             LOG.warn(

@@ -173,12 +173,21 @@ public final class CmqCommandSupport {
             var given = endpoint != null
                     ? endpoint
                     : login.endpointOfMountedHome()
-                            .or(() -> login.endpoint().map(ClientUrlFormatter::of))
-                            .map(new EndpointConverter()::convert)
+                            .map(CmqCommandSupport::mountedEndpoint)
+                            .or(() ->
+                                    login.endpoint().map(ClientUrlFormatter::of).map(URI::create))
                             .orElse(URI.create(DEFAULT_ENDPOINT));
             return CmqClient.forCommands(given, login.login(), clock, random).actingFor(tenant);
-        } catch (CredentialException | IllegalArgumentException | TypeConversionException e) {
+        } catch (CredentialException | IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);
+        }
+    }
+
+    private static URI mountedEndpoint(String text) {
+        try {
+            return new EndpointConverter().convert(text);
+        } catch (TypeConversionException e) {
+            throw new IllegalArgumentException(LoginOptions.HOME_ENDPOINT + "=" + e.getMessage(), e);
         }
     }
 

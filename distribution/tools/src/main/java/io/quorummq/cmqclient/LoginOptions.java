@@ -38,7 +38,7 @@ public final class LoginOptions {
     private static final String ID = "QUORUMMQ_SECRET_ID";
     private static final String KEY = "QUORUMMQ_SECRET_KEY";
     private static final String HOME = "QUORUMMQ_HOME";
-    private static final String HOME_ENDPOINT = "QUORUMMQ_HOME_ENDPOINT";
+    public static final String HOME_ENDPOINT = "QUORUMMQ_HOME_ENDPOINT";
     private static final String DEFAULT_HOME = "quorummq-data";
 
     private final Map<String, String> environment;
@@ -93,11 +93,14 @@ public final class LoginOptions {
     public Optional<String> endpointOfMountedHome() {
         return Optional.ofNullable(environment.get(HOME_ENDPOINT))
                 .map(String::strip)
-                .filter(url -> home == null && !url.isEmpty());
+                .filter(url -> home == null && environment.containsKey(HOME) && !url.isEmpty());
     }
 
     /** Returns advice for the user when no node responds at the instance directory's endpoint. */
     public String howToStart() {
+        if (endpointOfMountedHome().isPresent()) {
+            return "the endpoint is that of " + HOME_ENDPOINT + "; to use another node, specify it with --endpoint";
+        }
         var chosen = chosenHome();
         if (!Files.exists(chosen.brokerXml())) {
             return "specify the node with --endpoint, or its instance directory with --home";

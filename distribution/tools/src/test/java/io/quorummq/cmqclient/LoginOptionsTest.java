@@ -42,6 +42,11 @@ final class LoginOptionsTest {
                 .contains("http://n1:8080");
         assertThat(new LoginOptions(environment, directory, directory).endpointOfMountedHome())
                 .isEmpty();
+        assertThat(new LoginOptions(Map.of("QUORUMMQ_HOME_ENDPOINT", "http://n1:8080"), directory)
+                        .endpointOfMountedHome())
+                .isEmpty();
+        assertThat(new LoginOptions(environment, directory).howToStart())
+                .contains("QUORUMMQ_HOME_ENDPOINT", "--endpoint");
     }
 
     @Test

@@ -81,16 +81,15 @@ final class LocalReplica {
     }
 
     /** Returns the files for a new leader. A member can be elected before {@link #open} has made it known. */
-    StoreState stateOnceOpen() throws InterruptedException, TimeoutException {
-        if (!opening.tryLock(OPENING_SECONDS_MAX, TimeUnit.SECONDS)) {
-            throw new TimeoutException(
-                    "shard " + id.name() + " is still opening " + OPENING_SECONDS_MAX + " s after its election");
-        }
-        try {
-            return state;
-        } finally {
+    StoreState stateOnceOpen() throws InterruptedException {
+        if (opening.tryLock(OPENING_SECONDS_MAX, TimeUnit.SECONDS)) {
             opening.unlock();
         }
+        if (member == null) {
+            throw new IllegalStateException(
+                    "the Raft member of shard " + id.name() + " was elected, but has failed to open");
+        }
+        return state;
     }
 
     StoreState state() {

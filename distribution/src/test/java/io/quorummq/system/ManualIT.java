@@ -30,6 +30,7 @@ final class ManualIT {
         machine = Sandbox.boot(scratch);
         machine.unpackTarball();
         machine.run("bin/quorummq class-archive");
+        machine.write("checkout/README.md", Files.readString(REPOSITORY.resolve("README.md")));
         try (var files = Files.list(Path.of("src/test/resources/manual"))) {
             for (var file : files.toList()) {
                 machine.write("/run/manual/" + file.getFileName(), Files.readString(file));
@@ -45,7 +46,7 @@ final class ManualIT {
     }
 
     static List<String> pagesWithExamples() throws IOException {
-        var pages = new ArrayList<>(List.of("CHANGELOG.md"));
+        var pages = new ArrayList<>(List.of("checkout/README.md", "CHANGELOG.md"));
         try (var files = Files.walk(REPOSITORY.resolve("docs"), 2)) {
             for (var file : files.sorted().toList()) {
                 if (file.toString().endsWith(".md") && Files.readString(file).contains("```")) {

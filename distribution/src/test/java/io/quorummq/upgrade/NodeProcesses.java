@@ -97,7 +97,9 @@ public final class NodeProcesses implements AutoCloseable {
     void awaitLevel(InstanceDirectory home, int level) {
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
             var status = assertSucceeds(home, "cluster", "status", "--json");
-            assertThat(JsonCodec.parse(status, ClusterStatus.class).level()).isEqualTo(level);
+            // A warning may precede it, such as that the placement is not known yet.
+            var json = status.replaceAll("(?m)^quorummq: .*", "");
+            assertThat(JsonCodec.parse(json, ClusterStatus.class).level()).isEqualTo(level);
         });
     }
 

@@ -32,7 +32,6 @@ final class ClusterReportPrinter {
         var levels = status.levels();
         out.println(level(levels));
         if (!terminal.isPresent() || !levels.heldBackBy().isEmpty() || levels.inForce() != ReplicatedFeatureLevel.OWN) {
-
             out.println("going back: " + downgradeStatus(status));
         }
         for (var shard : status.shards()) {

@@ -372,14 +372,14 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
 
     @Test
     void deletionSparesAQueueThatHasTakenTheName() {
-        createQueue("reborn");
-        showQueue("reborn").click("Delete…").awaitCondition("!!document.forms[0].ifRevision");
-        call("DeleteQueue", "queueName", "reborn");
-        createQueue("reborn", "new");
+        createQueue("namesake");
+        showQueue("namesake").click("Delete…").awaitCondition("!!document.forms[0].ifRevision");
+        call("DeleteQueue", "queueName", "namesake");
+        createQueue("namesake", "new");
 
         browser.click("Delete").awaitText("Nothing was done", "Messages 1,");
 
-        awaitBodies("reborn", "new");
+        awaitBodies("namesake", "new");
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,9 @@ public final class CmqClient implements AutoCloseable {
 
     /** The password to send if the node cannot verify signatures with this user's key. */
     private volatile @Nullable ClientLogin fallback;
+
+    /** Chooses the name under which an action is sent. Tests with the JUnit extension lack the broker's classes for that. */
+    private volatile BiFunction<String, Map<String, String>, String> actionName = (action, parameters) -> action;
 
     /**
      * Creates and starts a client, which must be stopped with {@link #close}. No connection is opened before the first
@@ -92,6 +96,7 @@ public final class CmqClient implements AutoCloseable {
         var client = new CmqClient(to, form, login, signer != null);
         // Without TLS, anyone on the network could forge the response that asks for the key.
         client.fallback = signer == null || ClientLogin.isExposedAt(endpoint) ? null : login;
+        client.actionName = SelectionActions::nameOf;
         return client;
     }
 
@@ -225,7 +230,7 @@ public final class CmqClient implements AutoCloseable {
      */
     public CompletableFuture<CmqReply> call(String action, Map<String, String> parameters) {
         return exchange(
-                        SelectionActions.nameOf(action, parameters),
+                        actionName.apply(action, parameters),
                         parameters,
                         QUICK.contains(action) ? Duration.ZERO : QUEUE_WAIT_MAX)
                 .thenApply(reply -> {

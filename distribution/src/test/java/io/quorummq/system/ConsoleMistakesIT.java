@@ -377,7 +377,7 @@ final class ConsoleMistakesIT extends ShardedConsoleFixture {
         call("DeleteQueue", "queueName", "namesake");
         createQueue("namesake", "new");
 
-        browser.click("Delete").awaitText("Nothing was done", "Messages 1,");
+        browser.click("Delete").awaitText("Nothing was done", "was replaced");
 
         awaitBodies("namesake", "new");
     }

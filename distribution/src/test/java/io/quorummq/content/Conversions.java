@@ -13,10 +13,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -95,13 +95,12 @@ enum Conversions {
                 : Objects.equals(value, got);
     }
 
-    @SuppressWarnings("JavaUtilDate") // The text of a timestamp is that of this class.
     boolean isText(@Nullable Object sent, String got) {
         var value = nearest(sent);
         if (isCompound(sent)) {
             return hasBytes(sent, got) || isJson(sent, parse(got));
         } else if (sent instanceof Scalar scalar && scalar.type().equals("timestamp")) {
-            return new Date((Long) value).toString().equals(got);
+            return Instant.ofEpochMilli((Long) value).toString().equals(got);
         } else if (value instanceof ByteBuffer bytes) {
             return Base64.getEncoder().encodeToString(bytes.array()).equals(got);
         } else if ((value instanceof Float || value instanceof Double) && got.matches("-?[\\d.]+(E[-+]?\\d+)?")) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.artemis.message.decode.AmqpText;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -91,7 +92,7 @@ final class AmqpValueReader {
         return isMap(type) ? count / 2 : count;
     }
 
-    /** Reads a map key, as the text that {@link String#valueOf} gives for the decoded key. */
+    /** Reads a map key, as the text that {@link AmqpText} gives for the decoded key. */
     Object key() throws IOException {
         return key(in.readByte());
     }
@@ -115,7 +116,7 @@ final class AmqpValueReader {
         if (value instanceof ValueWriter.Bytes bytes) {
             return (ValueWriter.Rendered) text -> bytes.writeTo(text, piece -> new Binary(piece).toString());
         }
-        return value instanceof ValueWriter.Text text ? text : String.valueOf(value);
+        return value instanceof ValueWriter.Text text ? text : AmqpText.of(value);
     }
 
     private ValueWriter.Rendered compoundKey(boolean isMap, int count, @Nullable Byte elementType) {

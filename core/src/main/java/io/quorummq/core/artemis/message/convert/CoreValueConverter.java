@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message.convert;
 
+import io.quorummq.core.artemis.message.decode.AmqpText;
 import io.quorummq.core.artemis.message.decode.EncodedValue;
 import java.math.BigDecimal;
 import java.util.Date;
@@ -34,7 +35,7 @@ public final class CoreValueConverter {
     /** Converts the values of a map, and its keys to strings. */
     public static Map<String, Object> map(Map<?, ?> values) {
         var converted = new LinkedHashMap<String, Object>();
-        values.forEach((name, value) -> converted.put(String.valueOf(name), of(value)));
+        values.forEach((name, value) -> converted.put(AmqpText.of(name), of(value)));
         return converted;
     }
 

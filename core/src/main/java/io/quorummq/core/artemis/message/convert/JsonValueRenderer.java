@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.message.convert;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorummq.core.artemis.message.decode.AmqpText;
 import io.quorummq.core.memory.ConversionMemory;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -63,7 +64,7 @@ public final class JsonValueRenderer {
         } else if (value instanceof Map<?, ?> map) {
             json.writeStartObject();
             for (var entry : map.entrySet()) {
-                json.writeFieldName(String.valueOf(entry.getKey()));
+                json.writeFieldName(AmqpText.of(entry.getKey()));
                 write(json, entry.getValue());
             }
             json.writeEndObject();
@@ -90,7 +91,7 @@ public final class JsonValueRenderer {
         } else if (value instanceof Binary binary) {
             json.writeString(base64(binary));
         } else {
-            json.writeString(value.toString());
+            json.writeString(AmqpText.of(value));
         }
     }
 

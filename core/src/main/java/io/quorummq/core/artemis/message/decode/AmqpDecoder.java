@@ -438,7 +438,7 @@ public final class AmqpDecoder extends DecoderImpl {
                 throw malformed("has a key that is not a symbol");
             }
             var renamed = new LinkedHashMap<String, @Nullable Object>();
-            map.forEach((key, value) -> renamed.put(String.valueOf(key), value));
+            map.forEach((key, value) -> renamed.put(AmqpText.of(key), value));
             return renamed;
         }
 

@@ -48,6 +48,6 @@ public final class EncodedValue implements DescribedType {
 
     @Override
     public String toString() {
-        return String.valueOf(decoded);
+        return AmqpText.of(decoded);
     }
 }

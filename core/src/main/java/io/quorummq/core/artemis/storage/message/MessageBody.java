@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.message.convert.BodySections;
 import io.quorummq.core.artemis.message.convert.ConversionCost;
 import io.quorummq.core.artemis.message.convert.JsonValueRenderer;
 import io.quorummq.core.artemis.message.convert.StoredBody;
+import io.quorummq.core.artemis.message.decode.AmqpText;
 import io.quorummq.core.artemis.message.decode.CoreEncodingValidator;
 import io.quorummq.core.memory.ConversionMemory;
 import java.nio.ByteBuffer;
@@ -110,7 +111,8 @@ public record MessageBody(String text, boolean isBase64, boolean isStructured) {
         if (value instanceof Binary binary) {
             return ofBytes(List.of(binary));
         }
-        return new MessageBody(isPlain(value) ? value.toString() : JsonValueRenderer.of(value), false, !isPlain(value));
+        return new MessageBody(
+                isPlain(value) ? AmqpText.of(value) : JsonValueRenderer.of(value), false, !isPlain(value));
     }
 
     /**

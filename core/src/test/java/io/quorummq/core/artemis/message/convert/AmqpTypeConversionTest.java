@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -263,6 +264,29 @@ class AmqpTypeConversionTest {
 
         assertThat(engine.take("shown", 5))
                 .containsExactly("19.99", "[-5,18446744073709551615]", "[1,2]", "1.5", ID.toString());
+    }
+
+    /** An import compares this text with that of the export, which may come from another process in another time zone. */
+    @Test
+    void textOfKeysAndTimestampsDependsOnlyOnTheirValue() throws Exception {
+        var array = "e00402540102";
+        var describedArray = "00a30174e003015404";
+        var timestamp = "830000018bcfe5687b";
+        var map = HexFormat.of()
+                .parseHex("005377c12706" + array + "41" + describedArray + "42" + timestamp + "c00a01" + timestamp);
+        var time = "2023-11-14T22:13:20.123Z";
+        var described = "UnknownDescribedType{descriptor=t, described=[4]}";
+        sendRaw("keys-core", HEADER, map);
+        sendRaw("keys-http", HEADER, map);
+        sendRaw("keys-http", HEADER, HexFormat.of().parseHex("005377" + timestamp));
+
+        assertThat(engine.take("keys-http", 2))
+                .containsExactly(
+                        "{\"[1, 2]\":true,\"%s\":false,\"%s\":[\"%s\"]}".formatted(described, time, time), time);
+        var received = (MapMessage) received("keys-core", 1).getFirst();
+        assertThat(received.getBoolean("[1, 2]")).isTrue();
+        assertThat(received.getObject(described)).isEqualTo(false);
+        assertThat(received.getString(time)).isEqualTo("[\"" + time + "\"]");
     }
 
     /** Sends a message whose body has an unknown format code. */

@@ -32,9 +32,14 @@ public record SendRules(QueueName queue, boolean governed, int maxMessageBytes, 
         }
     }
 
+    /** Returns whether the queue's maxMsgHeapNum allows adding the messages. */
+    public boolean hasRoom(long messagesKept, int messagesAdded) {
+        return !governed || maxMessages == QueueAttributes.NO_LIMIT || messagesKept + messagesAdded <= maxMessages;
+    }
+
     /** Fails with 4410/10240 if adding the messages would exceed the queue's maxMsgHeapNum. */
     public void checkCapacity(long messagesKept, int messagesAdded) {
-        if (governed && maxMessages != QueueAttributes.NO_LIMIT && messagesKept + messagesAdded > maxMessages) {
+        if (!hasRoom(messagesKept, messagesAdded)) {
             throw CmqError.TOO_MANY_MESSAGES.because(
                     "messages", messagesKept, "at most " + maxMessages + " in queue " + queue);
         }

@@ -534,6 +534,12 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
         return count <= 0 && transit.hasMovedSince(mark) ? 1 : count;
     }
 
+    /** Returns the number of messages, including the confirmed ones that the queue's own thread has not added yet. */
+    public synchronized long countWithArrivals() {
+        flushIntermediateReferences();
+        return getMessageCount();
+    }
+
     @Override
     public long heldCount() {
         // Without pages, the superclass also counts the delayed messages.

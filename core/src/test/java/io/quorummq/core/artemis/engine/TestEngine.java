@@ -420,7 +420,7 @@ public final class TestEngine implements AutoCloseable {
         return broker().find(new QueueName(queue)).orElseThrow();
     }
 
-    /** Returns the counts after the queue's own thread has added the messages that were already confirmed. */
+    /** Returns the counts after the queue's own thread has finished its pending tasks. */
     public QueueCounts counts(String queue) {
         var record = find(queue);
         awaitExecutor(gate(record.name().address()));

@@ -141,6 +141,24 @@ class QueueAttributeEnforcementTest {
         assertThat(countAfterAging(queue)).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void confirmedMessagesCountWhileTheQueuesThreadIsBusy(Protocol protocol) throws Exception {
+        var name = "busy-" + protocol;
+        var queue = engine.create(name, QueueAttributes.UNSET.with(QueueAttribute.MAX_MESSAGES, 2));
+        var busy = new CompletableFuture<Boolean>();
+        engine.gate(name).getExecutor().execute(busy::join);
+        try {
+            clients.send(protocol, name, "one");
+            assertThat(engine.broker().counts(queue).active()).isEqualTo(1);
+            clients.send(protocol, name, "two");
+
+            assertThatThrownBy(() -> clients.send(protocol, name, "three")).hasMessageContaining("at most 2");
+        } finally {
+            busy.complete(true);
+        }
+    }
+
     @Test
     void previewCountsPagedMessages(@TempDir Path home) throws Exception {
         try (var paging = TestEngine.paging(home)) {

@@ -90,6 +90,7 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     }
 
     private QueueStatistics countsOf(Queue queue) {
+        queue.flushIntermediateReferences();
         var isCounting = new ProvisionalCounts(context).isCounting(queue);
         var leased = queue.getDeliveringCount()
                 + (queue instanceof GateQueue gate ? gate.table().leased() : 0);

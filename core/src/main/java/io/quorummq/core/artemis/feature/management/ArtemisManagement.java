@@ -170,6 +170,7 @@ record ArtemisManagement(
     @Override
     public CompletionStage<Long> purge(String name) {
         var queue = operator.queue("queueName", name, Permission.RECEIVE);
+        queue.flushIntermediateReferences();
         var count = queue.getMessageCount();
         return control.call(() -> clear.apply(queue))
                 .thenCompose(cleared -> cleared)

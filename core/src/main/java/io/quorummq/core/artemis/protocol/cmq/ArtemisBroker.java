@@ -436,12 +436,13 @@ public final class ArtemisBroker implements Broker {
     public QueueCounts counts(QueueRecord queue) {
         var gate = gate(queue.name());
         var isCounting = new ProvisionalCounts(context).request(gate);
+        var total = gate.countWithArrivals();
         var first = Optional.ofNullable(gate.peekFirstMessage()).map(MessageReference::getMessage);
         var oldest = first.map(MessageMapper::enqueuedMillis)
                 .filter(enqueued -> enqueued > 0)
                 .map(Instant::ofEpochMilli);
         var pages = gate.getPageSubscription();
-        var total = gate.getMessageCount();
+
         var delayed = gate.hidden().delayed();
         var leased = gate.table().leased() + gate.getDeliveringCount();
         return new QueueCounts(

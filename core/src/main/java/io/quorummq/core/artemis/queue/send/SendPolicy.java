@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * order, and the {@link Send} converts a rejection to its protocol's error.
  */
 public final class SendPolicy {
+    /** The room in messages below which a send locks the queue to count them exactly. */
+    private static final int NEARLY_FULL = 1000;
+
     private final ActiveMQServer server;
     private final EngineContext context;
     private final SendLimits limits;
@@ -142,10 +145,11 @@ public final class SendPolicy {
     }
 
     private static void checkQueueLength(Send<?> send) {
-        var queue = send.queue();
         var rules = send.rules();
-        if (queue != null && rules != null) {
-            rules.checkCapacity(queue.getMessageCount(), send.count());
+        if (rules != null
+                && send.queue() instanceof GateQueue queue
+                && !rules.hasRoom(queue.getMessageCount(), send.count() + NEARLY_FULL)) {
+            rules.checkCapacity(queue.countWithArrivals(), send.count());
         }
     }
 

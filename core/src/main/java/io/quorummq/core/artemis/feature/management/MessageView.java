@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.feature.management;
 
+import io.quorummq.core.artemis.message.convert.CoreValueConverter;
 import io.quorummq.core.artemis.storage.message.ConversionSizeLimit;
 import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
 import io.quorummq.core.artemis.storage.message.MessageBody;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.reader.MessageUtil;
 import org.jspecify.annotations.Nullable;
@@ -97,11 +99,16 @@ final class MessageView {
                             || !name.toString().matches("_?_(AMQ|HDR)_.*"))
                     .sorted()
                     .limit(PROPERTIES_MAX)
-                    .forEach(name -> properties.put(text(name), text(message.getObjectProperty(name))));
+                    .forEach(name -> properties.put(text(name), text(valueOf(message, name))));
         } catch (RuntimeException e) {
             properties.put("(unreadable)", text(e));
         }
         return properties;
+    }
+
+    private static @Nullable Object valueOf(Message message, SimpleString name) {
+        var value = message.getObjectProperty(name);
+        return value instanceof SimpleString ? value : CoreValueConverter.of(value);
     }
 
     private static Body body(Message message, int length) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.engine.AmqpClient;
 import io.quorummq.core.artemis.engine.TestEngine;
+import io.quorummq.core.management.MessageSelection;
+import io.quorummq.core.management.Search;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
@@ -287,6 +289,18 @@ class AmqpTypeConversionTest {
         assertThat(received.getBoolean("[1, 2]")).isTrue();
         assertThat(received.getObject(described)).isEqualTo(false);
         assertThat(received.getString(time)).isEqualTo("[\"" + time + "\"]");
+    }
+
+    @Test
+    void operatorsSeePropertiesAsConsumersDo() throws Exception {
+        send("browsed", text("body").property("time", TIME).property("array", new int[] {1, 2}));
+
+        var search = new Search(MessageSelection.ALL, "", 0, 1);
+        var found = TestEngine.now(engine.broker().management("").browse("browsed", search, 100));
+
+        assertThat(found.messages().getFirst().properties())
+                .containsEntry("time", "1700000000000")
+                .containsEntry("array", "[1,2]");
     }
 
     /** Sends a message whose body has an unknown format code. */

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.core.filter.Filter;
@@ -67,6 +68,7 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
     private final OrderedGroups groups;
     private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private final AtomicInteger runningRewinds = new AtomicInteger();
+    private final AtomicLong arrivedSinceRecount = new AtomicLong();
     private final MessageTransit transit = new MessageTransit();
 
     GateQueue(
@@ -250,12 +252,17 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
             deliverAsync();
             return;
         }
-        // Direct delivery bypasses the message list, which is where groups are ordered.
         if (isDurable() || ref.isPaged()) {
-            super.addTail(ref, direct && !groups.isOn());
+            append(ref, direct);
         } else {
-            arrivals.arrive(() -> super.addTail(ref, direct && !groups.isOn()));
+            arrivals.arrive(() -> append(ref, direct));
         }
+    }
+
+    private void append(MessageReference ref, boolean direct) {
+        // Direct delivery bypasses the message list, which is where groups are ordered.
+        super.addTail(ref, direct && !groups.isOn());
+        arrivedSinceRecount.incrementAndGet();
     }
 
     private static boolean belongsInFront(MessageReference ref) {
@@ -534,10 +541,17 @@ public final class GateQueue extends ScheduledMessagesQueue implements Traceable
         return count <= 0 && transit.hasMovedSince(mark) ? 1 : count;
     }
 
-    /** Returns the number of messages, including the confirmed ones that the queue's own thread has not added yet. */
-    public synchronized long countWithArrivals() {
-        flushIntermediateReferences();
-        return getMessageCount();
+    /** Returns an upper bound of {@link #recount} without taking a lock. */
+    public long countAtMost() {
+        return arrivedSinceRecount.get() + getMessageCount();
+    }
+
+    /** Returns the {@link MessageCount}, and makes {@link #countAtMost} exact again. */
+    public synchronized long recount() {
+        var arrived = arrivedSinceRecount.get();
+        var count = MessageCount.of(this);
+        arrivedSinceRecount.addAndGet(-arrived);
+        return count;
     }
 
     @Override

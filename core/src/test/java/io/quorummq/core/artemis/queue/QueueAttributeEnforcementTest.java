@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.engine.ProtocolTestClients.Protocol;
 import io.quorummq.core.artemis.engine.SettableClock;
 import io.quorummq.core.artemis.engine.TestEngine;
 import io.quorummq.core.artemis.engine.TestQueueAttributes;
+import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.AttributeChanges;
 import io.quorummq.core.queue.CmqQueue;
@@ -22,6 +23,7 @@ import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -154,6 +156,23 @@ class QueueAttributeEnforcementTest {
             clients.send(protocol, name, "two");
 
             assertThatThrownBy(() -> clients.send(protocol, name, "three")).hasMessageContaining("at most 2");
+        } finally {
+            busy.complete(true);
+        }
+    }
+
+    @Test
+    void anyNumberOfConfirmedMessagesCountsWhileTheQueuesThreadIsBusy() {
+        var queue = engine.create("busy-batches", QueueAttributes.UNSET.with(QueueAttribute.MAX_MESSAGES, 3500));
+        var batch = Collections.nCopies(1000, new NewMessage("x", Duration.ZERO));
+        var busy = new CompletableFuture<Boolean>();
+        engine.gate("busy-batches").getExecutor().execute(busy::join);
+        try {
+            for (var i = 0; i < 3; i++) {
+                now(engine.broker().send(queue, batch));
+            }
+
+            assertThatThrownBy(() -> now(engine.broker().send(queue, batch))).hasMessageContaining("messages=3000");
         } finally {
             busy.complete(true);
         }

@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.EngineQueue;
 import io.quorummq.core.artemis.queue.FirstMessage;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.MessageCount;
 import io.quorummq.core.artemis.queue.ProvisionalCounts;
 import io.quorummq.core.management.ActivityHistory;
 import io.quorummq.core.management.AddressConfiguration;
@@ -90,14 +91,14 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     }
 
     private QueueStatistics countsOf(Queue queue) {
-        queue.flushIntermediateReferences();
+        var total = MessageCount.of(queue);
         var isCounting = new ProvisionalCounts(context).isCounting(queue);
         var leased = queue.getDeliveringCount()
                 + (queue instanceof GateQueue gate ? gate.table().leased() : 0);
         var delayed = queue.getScheduledCount();
         var pages = queue.getPageSubscription();
         return new QueueStatistics(
-                Math.max(0, queue.getMessageCount() - leased - delayed),
+                Math.max(0, total - leased - delayed),
                 leased,
                 delayed,
                 pages == null ? 0 : pages.getMessageCount(),

@@ -6,6 +6,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.ErrorKind;
 import io.quorummq.core.Permission;
 import io.quorummq.core.Precondition;
+import io.quorummq.core.artemis.queue.MessageCount;
 import io.quorummq.core.artemis.queue.catalog.DeletionRules;
 import io.quorummq.core.management.BodyPart;
 import io.quorummq.core.management.BrowsedMessage;
@@ -170,8 +171,7 @@ record ArtemisManagement(
     @Override
     public CompletionStage<Long> purge(String name) {
         var queue = operator.queue("queueName", name, Permission.RECEIVE);
-        queue.flushIntermediateReferences();
-        var count = queue.getMessageCount();
+        var count = MessageCount.of(queue);
         return control.call(() -> clear.apply(queue))
                 .thenCompose(cleared -> cleared)
                 .thenApply(done -> count);

@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.feature.outbox;
 
 import io.quorummq.core.artemis.feature.outbox.SendTarget.State;
 import io.quorummq.core.artemis.queue.EngineContext;
-import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.MessageCount;
 import io.quorummq.core.artemis.queue.catalog.QueueLookup;
 import io.quorummq.core.artemis.queue.send.Send;
 import io.quorummq.core.queue.QueueAttribute;
@@ -48,7 +48,7 @@ record TargetDescriber(ActiveMQServer server, EngineContext context, Destination
                 full.orElse(""),
                 hasAddress,
                 queue.flatMap(Send::rulesOf),
-                queue.map(GateQueue::getMessageCount).orElse(0L),
+                queue.map(MessageCount::of).orElse(0L),
                 queue.flatMap(found -> found.rules().record())
                         .filter(record -> QueueAttribute.TRANSACTION.of(record.attributes()) == 1)
                         .isPresent());

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.feature.topic;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.MessageCount;
 import io.quorummq.core.artemis.queue.ProvisionalCounts;
 import io.quorummq.core.artemis.queue.plugin.PluginEngine;
 import io.quorummq.core.artemis.queue.send.SendPolicy;
@@ -185,7 +186,7 @@ public final class ArtemisTopics implements TopicBroker {
 
     @Override
     public long count(Subscription subscription) {
-        return subscriptions.queueOf(subscription).map(Queue::getMessageCount).orElse(0L);
+        return subscriptions.queueOf(subscription).map(MessageCount::of).orElse(0L);
     }
 
     @Override
@@ -210,7 +211,7 @@ public final class ArtemisTopics implements TopicBroker {
                 .filter(binding -> binding.getAddress().equals(TopicCatalog.addressOf(topic.name())))
                 .map(binding -> binding.getBindable())
                 .filter(bound -> bound instanceof Queue queue && queue.getRoutingType() == RoutingType.MULTICAST)
-                .mapToLong(bound -> ((Queue) bound).getMessageCount())
+                .mapToLong(bound -> MessageCount.of((Queue) bound))
                 .sum();
     }
 

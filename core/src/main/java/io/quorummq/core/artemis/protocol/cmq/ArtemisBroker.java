@@ -20,6 +20,7 @@ import io.quorummq.core.artemis.queue.BalanceAuditor;
 import io.quorummq.core.artemis.queue.CatalogLists;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.MessageCount;
 import io.quorummq.core.artemis.queue.ProvisionalCounts;
 import io.quorummq.core.artemis.queue.QueueLeaseControl;
 import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
@@ -436,7 +437,7 @@ public final class ArtemisBroker implements Broker {
     public QueueCounts counts(QueueRecord queue) {
         var gate = gate(queue.name());
         var isCounting = new ProvisionalCounts(context).request(gate);
-        var total = gate.countWithArrivals();
+        var total = MessageCount.of(gate);
         var first = Optional.ofNullable(gate.peekFirstMessage()).map(MessageReference::getMessage);
         var oldest = first.map(MessageMapper::enqueuedMillis)
                 .filter(enqueued -> enqueued > 0)

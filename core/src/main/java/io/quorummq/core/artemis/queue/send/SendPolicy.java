@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * order, and the {@link Send} converts a rejection to its protocol's error.
  */
 public final class SendPolicy {
-    /** The room in messages below which a send locks the queue to count them exactly. */
-    private static final int NEARLY_FULL = 1000;
-
     private final ActiveMQServer server;
     private final EngineContext context;
     private final SendLimits limits;
@@ -148,8 +145,8 @@ public final class SendPolicy {
         var rules = send.rules();
         if (rules != null
                 && send.queue() instanceof GateQueue queue
-                && !rules.hasRoom(queue.getMessageCount(), send.count() + NEARLY_FULL)) {
-            rules.checkCapacity(queue.countWithArrivals(), send.count());
+                && !rules.hasRoom(queue.countAtMost(), send.count())) {
+            rules.checkCapacity(queue.recount(), send.count());
         }
     }
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the unchanged {@code broker.xml} of an Artemis instance on nodes that each have their own network. */
-@LongGroup.Packages
+@LongGroup
+        .Failover // Not beside the tests of the console, because Chromium cancels its requests when a network is added.
 class ArtemisBrokerXmlIT {
     private static final Path FILE =
             Path.of("..", "core", "src", "test", "resources", "artemis-instance", "broker.xml");

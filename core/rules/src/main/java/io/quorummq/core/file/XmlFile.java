@@ -22,9 +22,10 @@ public final class XmlFile {
 
     /**
      * Works like {@link TextFile#read}, but a file without a byte order mark may declare its encoding. Tolerates blank
-     * lines before the declaration, which XML forbids.
+     * lines before the declaration, which XML forbids. Synchronized, because {@link XmlStreamReader} sorts a static
+     * table in place, and two threads that do so at once can lose an entry for good.
      */
-    public static String read(Path file) throws IOException {
+    public static synchronized String read(Path file) throws IOException {
         String text;
         try (var declared = XmlStreamReader.builder().setPath(file).get()) {
             // Real UTF-16 is reported with its byte order. The bare name is left over in a file that was saved again.

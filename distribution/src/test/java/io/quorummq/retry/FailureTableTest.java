@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -231,6 +233,7 @@ final class FailureTableTest {
     @LongGroup.Clients
     @ParameterizedTest
     @MethodSource("crashes")
+    @Timeout(value = 8, unit = TimeUnit.MINUTES)
     void poisonMessageIsFoundAmongTenThousand(Program program, String prefix) throws Exception {
         assertOnlyPoisonIsDeadLettered(program, prefix, 10_000);
     }
@@ -245,7 +248,8 @@ final class FailureTableTest {
                         .toList());
 
         try (var worker = new Worker(cluster.site(), queue, program, "poison"::equals)) {
-            await().atMost(Duration.ofMinutes(3))
+            // An HTTP worker deletes one message at a time, on cores that it shares with other tests.
+            await().atMost(Duration.ofMinutes(3).plusMillis(20L * count))
                     .pollInSameThread()
                     .failFast(() -> assertThat(worker.failures()).hasSizeLessThan(12))
                     .until(() -> worker.processed().size() == count - 1

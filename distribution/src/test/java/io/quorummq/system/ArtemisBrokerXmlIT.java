@@ -19,9 +19,11 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the unchanged {@code broker.xml} of an Artemis instance on nodes that each have their own network. */
-@LongGroup
-        .Failover // Not beside the tests of the console, because Chromium cancels its requests when a network is added.
+/**
+ * Tests the unchanged {@code broker.xml} of an Artemis instance on nodes that each have their own network. It must not
+ * share a group with the tests of the console, because Chromium cancels its requests when a network is added.
+ */
+@LongGroup.Failover
 class ArtemisBrokerXmlIT {
     private static final Path FILE =
             Path.of("..", "core", "src", "test", "resources", "artemis-instance", "broker.xml");

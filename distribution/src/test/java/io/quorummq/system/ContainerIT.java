@@ -73,7 +73,9 @@ final class ContainerIT {
                 .isEqualTo("hello");
 
         // A send that is repeated after the failover can be stored twice, for which bench exits with 1.
-        assertThat(machine.run(exported + steps.get(3) + " || true"))
+        var bench = machine.run(exported + steps.get(3) + " || true");
+        assertThat(bench)
+                .as("%s%n%s", bench, machine.run("docker compose logs --tail 100"))
                 .containsPattern("[0-9,]{3,} confirmed, 0 missing")
                 .doesNotContain("producer:");
         assertThat(machine.run("docker compose ps --services --status running").lines())

@@ -90,6 +90,33 @@ final class ContainerIT {
     }
 
     @Test
+    void leaderIsReplacedWhileDnsHangs() throws Exception {
+        machine.run("docker compose up -d --wait; docker compose run --rm client queue create orders");
+        var leader =
+                machine.run("docker compose run --rm -T client status | sed -n 's/^shard 0: leader \\(n.\\).*/\\1/p'");
+        var dns = "$(cat /run/containers/networks/aardvark-dns/aardvark.pid)";
+
+        machine.run("kill -STOP " + dns);
+        try {
+            // This lookup gives up long after the nodes' cached answers have expired.
+            assertThat(machine.attempt("docker compose exec -T n1 getent hosts n2")
+                            .isSuccess())
+                    .isFalse();
+            machine.run("docker compose kill " + leader);
+
+            var survivors = machine.run("docker compose ps --services --status running")
+                    .lines()
+                    .toList();
+            assertThat(survivors).hasSize(2);
+            for (var node : survivors) {
+                machine.eventually("docker compose exec -T " + node + " quorummq send orders hello", "/run/podman.log");
+            }
+        } finally {
+            machine.run("kill -CONT " + dns + "; docker compose down -v -t 0");
+        }
+    }
+
+    @Test
     void anyUserRunsOnAReadOnlyRootWithinAMemoryLimit() throws Exception {
         // Podman would give a named volume to the user, whereas Docker copies the permissions of the image's directory.
         var mode = machine.run("docker run --rm --entrypoint stat " + ContainerImage.NAME + " -c %a /var/lib/quorummq");

@@ -2,6 +2,7 @@
 package io.quorummq.replication.consensus;
 
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.peer.MemberNameResolver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ final class MemberAddressMonitor {
     static MemberAddressMonitor of(RaftServer server) {
         var connections = ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies();
         return new MemberAddressMonitor(
-                InetAddress::getAllByName,
+                MemberNameResolver::resolveMember,
                 member -> connections.resetProxy(RaftPeerId.valueOf(member.id().toString())));
     }
 

@@ -60,7 +60,8 @@ final class MissingNodeTest {
                 .singleElement()
                 .asString()
                 .contains("http://127.0.0.1:1:")
-                .endsWith("no node is running in " + home.directory() + "; to start it: " + home.launcher() + " run");
+                .endsWith("no node is running in " + home.directory() + ", or it is still starting; to start it: "
+                        + home.launcher() + " run");
 
         Files.writeString(home.cmqEndpoint(), "http://127.0.0.1:2");
         assertThat(list(home)).isEqualTo(1);

@@ -108,7 +108,7 @@ public final class LoginOptions {
         if (chosen.isStandby()) {
             return chosen.standbyAdvice();
         }
-        return "no node is running in " + chosen.directory() + "; to start it: "
+        return "no node is running in " + chosen.directory() + ", or it is still starting; to start it: "
                 + (Files.exists(chosen.launcher())
                         ? ShellQuoter.of(chosen.launcher()) + " run"
                         : "quorummq run --home " + ShellQuoter.of(chosen.directory()));

@@ -3,6 +3,7 @@ package io.quorummq.junit;
 
 import io.quorummq.junit.spi.BrokerRuntime;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -37,6 +38,9 @@ final class BrokerClassLoader extends URLClassLoader {
     static synchronized BrokerRuntime runtime() throws IOException {
         var loaded = runtime;
         if (loaded == null) {
+            // The first lookup chooses the process's resolver from the context class loader, which must be the
+            // application's.
+            var _ = InetAddress.getByName("localhost");
             loaded = load(BrokerClassPath.create());
             runtime = loaded;
         }

@@ -309,9 +309,18 @@ final class NodeAssembly {
                 serving);
     }
 
+    /** A member with a different port may be on this machine, under another of its names. */
+    private boolean isHostOfAnotherMember(String host) {
+        var own = node.address();
+        return !host.equals(own.host())
+                && shards.metadata().members().stream()
+                        .anyMatch(member -> member.host().equals(host) && member.port() == own.port());
+    }
+
     private ShardReplica.NodeComponents sharedByReplicas(PeerPort peerPort, RestSettings rest) {
         var data = node.home().data();
         var peers = node.peers();
+        peerPort.services().rejectCallsTo(this::isHostOfAnotherMember);
         var identity = new LocalNodeIdentity(
                 node.cluster(),
                 node.address(),

@@ -48,6 +48,9 @@ final class MemberAddressMonitor {
      * thread that may block on DNS and on closing connections.
      */
     void checkAddresses(List<Member> members) {
+        known.keySet().stream()
+                .filter(member -> !members.contains(member))
+                .forEach(removed -> MemberNameResolver.forget(removed.host()));
         known.keySet().retainAll(members);
         for (var member : members) {
             try {

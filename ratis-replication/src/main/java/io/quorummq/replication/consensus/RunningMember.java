@@ -206,7 +206,9 @@ final class RunningMember {
                     () -> LOG.trace("{}", RaftPeerProto.getDefaultInstance().toString()));
         }
         var moved = MemberAddressMonitor.of(server);
-        BackgroundTasks.every(lookups, LOOKUP_PERIOD, () -> moved.checkAddresses(membership.members()));
+        Runnable check = () -> moved.checkAddresses(membership.members());
+        lookups.execute(check);
+        BackgroundTasks.every(lookups, LOOKUP_PERIOD, check);
     }
 
     RatisFollowerView followerView() {

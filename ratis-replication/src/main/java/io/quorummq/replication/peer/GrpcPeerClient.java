@@ -311,6 +311,11 @@ public final class GrpcPeerClient implements PeerClient, AutoCloseable {
             if (PeerProtocol.isRefusal(trailers)) {
                 return PeerProtocol.rejection(trailers);
             }
+            if (status.getCode() == MisdirectedCallInterceptor.CODE) {
+                drop(node, channel);
+                return new NotSentException(
+                        what + " was not reached: " + ConnectionFailures.reason(status), status.asException());
+            }
             if (!sent.maybe) {
                 if (status.getCode() == Status.Code.UNAVAILABLE) {
                     drop(node, channel);

@@ -7,7 +7,6 @@ import java.net.UnknownHostException;
 import java.net.spi.InetAddressResolver;
 import java.net.spi.InetAddressResolverProvider;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,7 +32,7 @@ public final class MemberNameResolver implements InetAddressResolver {
         this.system = system;
     }
 
-    /** Installs the resolver. Only the distribution registers this service, so embedding programs keep their own. */
+    /** Installs the resolver. The distribution's jar registers this service. */
     public static final class Provider extends InetAddressResolverProvider {
         @Override
         public InetAddressResolver get(Configuration configuration) {
@@ -53,6 +52,11 @@ public final class MemberNameResolver implements InetAddressResolver {
         return addresses;
     }
 
+    /** Treats the host name like any other again. */
+    public static void forget(String host) {
+        MEMBERS.remove(host);
+    }
+
     @Override
     public Stream<InetAddress> lookupByName(String host, LookupPolicy policy) throws UnknownHostException {
         var member = MEMBERS.get(host);
@@ -60,30 +64,16 @@ public final class MemberNameResolver implements InetAddressResolver {
             return system.lookupByName(host, policy);
         }
         try {
-            var lookup = member.refresh(() -> lookUp(member, host, policy));
-            if (!lookup.join(WAIT_MAX) && member.addresses.isEmpty()) {
-                lookup.join();
-            }
+            member.refresh(() -> lookUp(member, host, policy)).join(WAIT_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        var addresses = member.addresses;
-        if (addresses.isEmpty()) {
-            throw new UnknownHostException(host + " does not resolve, and another member has its last address");
-        }
-        return addresses.stream();
+        return member.addresses.stream();
     }
 
     private void lookUp(KnownHost member, String host, LookupPolicy policy) {
         try {
-            var found = system.lookupByName(host, policy).toList();
-            if (!member.addresses.isEmpty() && Collections.disjoint(member.addresses, found)) {
-                // A container can get the address of a stopped one. Calls to that one must not reach it.
-                MEMBERS.values().stream()
-                        .filter(other -> !Collections.disjoint(other.addresses, found))
-                        .forEach(other -> other.addresses = List.of());
-            }
-            member.addresses = found;
+            member.addresses = system.lookupByName(host, policy).toList();
         } catch (UnknownHostException e) {
             // No static logger, because the logging library resolves names while it starts.
             LoggerFactory.getLogger(MemberNameResolver.class)

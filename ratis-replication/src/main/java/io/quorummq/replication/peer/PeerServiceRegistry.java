@@ -12,8 +12,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptors;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ public final class PeerServiceRegistry {
     private final Executor briefCalls;
     private final Map<String, PeerService> services = new ConcurrentHashMap<>();
     private final AtomicInteger calls = new AtomicInteger();
+    private volatile Predicate<String> isHostOfAnotherMember = _ -> false;
 
     /**
      * Creates an empty registry.
@@ -70,11 +73,18 @@ public final class PeerServiceRegistry {
         services.remove(service.name(), service);
     }
 
+    /** Rejects the calls that were made to these hosts. The predicate must not block. */
+    public void rejectCallsTo(Predicate<String> hostsOfOtherMembers) {
+        isHostOfAnotherMember = hostsOfOtherMembers;
+    }
+
     ServerServiceDefinition definition() {
-        return ServerServiceDefinition.builder(PeerProtocol.SERVICE)
+        var methods = ServerServiceDefinition.builder(PeerProtocol.SERVICE)
                 .addMethod(PeerProtocol.CALL, this::begin)
                 .addMethod(PeerProtocol.STREAM, this::beginStream)
                 .build();
+        return ServerInterceptors.intercept(
+                methods, new MisdirectedCallInterceptor(host -> isHostOfAnotherMember.test(host)));
     }
 
     private ServerCall.Listener<byte[]> begin(ServerCall<byte[], byte[]> call, Metadata headers) {

@@ -156,6 +156,30 @@ final class GrpcPeerClientTest {
     }
 
     @Test
+    void callToAnotherMemberIsNotExecutedAndItsConnectionIsReplaced() throws Exception {
+        var executed = new AtomicInteger();
+        var registry = new PeerServiceRegistry(cluster, executor).add(new NamedPeerService("count", request -> {
+            executed.incrementAndGet();
+            return CompletableFuture.completedFuture(request);
+        }));
+        registry.rejectCallsTo("localhost"::equals);
+        opened(new PeerPort(registry, null).listen(node));
+        var calls = calls(null);
+        var other = new NodeAddress("localhost", node.port());
+
+        assertThatThrownBy(() -> calls.call(other, "count", new byte[0], LIMIT).get())
+                .hasCauseInstanceOf(NotSentException.class)
+                .hasMessageContaining("another node has its IP address");
+        // A brief call shares a stream only if a connection is left, and would not report NotSentException then.
+        assertThatThrownBy(() ->
+                        calls.callBriefly(other, "count", new byte[0], LIMIT).get())
+                .hasCauseInstanceOf(NotSentException.class);
+        calls.call(node, "count", new byte[0], LIMIT).get();
+
+        assertThat(executed).hasValue(1);
+    }
+
+    @Test
     void unreachableNodeFailsAsNotSentAndIsReachedOnceListening() throws Exception {
         var calls = calls(null);
         for (var i = 0; i < 5; i++) {

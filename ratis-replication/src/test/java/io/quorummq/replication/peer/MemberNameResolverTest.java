@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class MemberNameResolverTest {
     private static final InetAddress MOVED = InetAddress.ofLiteral("127.0.9.9");
 
-    private volatile CompletableFuture<List<InetAddress>> answer = new CompletableFuture<>();
+    private final CompletableFuture<List<InetAddress>> answer = new CompletableFuture<>();
     private final AtomicInteger lookups = new AtomicInteger();
 
     private final MemberNameResolver resolver = new MemberNameResolver(new InetAddressResolver() {
@@ -58,22 +58,9 @@ final class MemberNameResolverTest {
 
         assertThat(resolve("127.0.9.2")).containsExactly(known);
         assertThatThrownBy(() -> resolve("webhook.example")).isInstanceOf(UnknownHostException.class);
-    }
 
-    @Test
-    void addressThatAnotherMemberTookIsNotUsed() throws Exception {
-        var taken = MemberNameResolver.resolveMember("127.0.9.3");
-        var _ = MemberNameResolver.resolveMember("127.0.9.4");
-        answer.complete(List.of(taken));
-        await().untilAsserted(() -> assertThat(resolve("127.0.9.4")).containsExactly(taken));
-
-        answer = CompletableFuture.completedFuture(List.of());
-        assertThatThrownBy(() -> resolve("127.0.9.3")).hasMessageContaining("another member has its last address");
-
-        var returned = InetAddress.ofLiteral("127.0.9.5");
-        answer = CompletableFuture.completedFuture(List.of(returned));
-        await().ignoreExceptions()
-                .untilAsserted(() -> assertThat(resolve("127.0.9.3")).containsExactly(returned));
+        MemberNameResolver.forget("127.0.9.2");
+        assertThatThrownBy(() -> resolve("127.0.9.2")).isInstanceOf(UnknownHostException.class);
     }
 
     private List<InetAddress> resolve(String host) throws UnknownHostException {

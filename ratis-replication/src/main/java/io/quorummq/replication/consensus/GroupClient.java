@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.core.thread.Threads;
 import io.quorummq.replication.leadership.LeadershipControl;
 import io.quorummq.replication.leadership.LogSink;
 import io.quorummq.replication.ratis.FollowerLag;
@@ -102,7 +103,12 @@ final class GroupClient implements LogSink, LeadershipControl, ThirdCopy.Group {
      * node.
      */
     CompletableFuture<Message> send(ByteBuffer entry) {
-        return write(entry).thenApply(RaftClientReply::getMessage);
+        return offRatisThread(write(entry)).thenApply(RaftClientReply::getMessage);
+    }
+
+    /** Ratis replies on the threads that commit and apply entries. A following step that waits for a write would stop the group. */
+    static CompletableFuture<RaftClientReply> offRatisThread(CompletableFuture<RaftClientReply> reply) {
+        return reply.whenCompleteAsync((_, _) -> {}, task -> Threads.start("raft-reply", task));
     }
 
     private CompletableFuture<RaftClientReply> write(ByteBuffer entry) {

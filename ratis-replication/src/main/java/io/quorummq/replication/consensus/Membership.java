@@ -94,12 +94,13 @@ public final class Membership implements GroupMembership {
                         .build());
         CompletableFuture<Void> changed;
         try {
-            changed = server.setConfigurationAsync(request).thenAccept(reply -> {
-                if (!reply.isSuccess()) {
-                    throw new CompletionException(reply.getException());
-                }
-                LOG.info("Shard {}: the members are now {}", shard, next);
-            });
+            changed = GroupClient.offRatisThread(server.setConfigurationAsync(request))
+                    .thenAccept(reply -> {
+                        if (!reply.isSuccess()) {
+                            throw new CompletionException(reply.getException());
+                        }
+                        LOG.info("Shard {}: the members are now {}", shard, next);
+                    });
         } catch (IOException | RuntimeException e) {
             changed = CompletableFuture.failedFuture(e);
         }

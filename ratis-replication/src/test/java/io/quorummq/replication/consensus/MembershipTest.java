@@ -2,6 +2,7 @@
 package io.quorummq.replication.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -57,6 +58,27 @@ final class MembershipTest {
                     .isEqualTo(LongStream.range(0, 1_500).boxed().toList());
             assertThat(next.raft.membership().members()).contains(first.member);
             assertThat(cluster.nodes).allSatisfy(node -> assertThat(node.halts).isEmpty());
+        }
+    }
+
+    @Test
+    void stepAfterAChangeCanWaitForACommit() throws Exception {
+        try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
+            var leader = cluster.leader();
+            var log = leader.leadership().orElseThrow().log();
+            var now = leader.raft.membership().members();
+            var removed = cluster.othersThan(leader).getFirst().member;
+            var next = now.stream().filter(member -> !member.equals(removed)).toList();
+
+            var written = leader.raft
+                    .membership()
+                    .change(now, next)
+                    .thenRun(() -> assertThatNoException().isThrownBy(() -> {
+                        new RecordedLogOutcomes().appendAll(log, 0, 1);
+                        log.barrier().get(30, TimeUnit.SECONDS);
+                    }));
+
+            assertThat(written).succeedsWithin(TestCluster.PATIENCE);
         }
     }
 
